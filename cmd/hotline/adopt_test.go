@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Promise: where two parties list the network of an attack as theirs, the operator chooses, and no
@@ -24,17 +24,17 @@ func TestOperatorChoosesBetweenTwoClaims(t *testing.T) {
 		}
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
 	}), "XC", "XD")
-	inquiry := officer.FormOf(hotline.KindInquiry)
-	if _, err := s.Composer().Fill(t.Context(), inquiry, hit.Key, officer.Answers{}); err == nil ||
+	inquiry := form.Of(hotline.KindInquiry)
+	if _, err := s.Composer().Fill(t.Context(), inquiry, hit.Key, form.Answers{}); err == nil ||
 		!strings.Contains(err.Error(), "XB,XC list the network of these attacks as theirs") {
 		t.Errorf("%v", err)
 	}
-	m, err := s.Composer().Fill(t.Context(), inquiry, hit.Key, officer.Answers{"to": {"XC"}, "status": {"TEST"}})
+	m, err := s.Composer().Fill(t.Context(), inquiry, hit.Key, form.Answers{"to": {"XC"}, "status": {"TEST"}})
 	must(t, err)
 	if got := fmt.Sprint(m.To, m.Body.(*hotline.Inquiry).Networks); got != "[XC] [203.0.113.7/32]" {
 		t.Errorf("it asks %s", got)
 	}
-	g, err := s.Composer().Guide(t.Context(), inquiry, hit.Key, officer.Answers{})
+	g, err := s.Composer().Guide(t.Context(), inquiry, hit.Key, form.Answers{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -257,7 +257,7 @@ func TestWrongClockOfADeskIsNamed(t *testing.T) {
 			}
 			d.shows(out.String(), "differs from this machine’s")
 		}
-		d.shows(officer.Explain(hotline.Refuse(hotline.CodeStale, "old")).Next, "the group's", "hotline ready")
+		d.shows(fault.Explain(hotline.Refuse(hotline.CodeStale, "old")).Next, "the group's", "hotline ready")
 	})
 }
 

@@ -24,6 +24,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/network"
 )
 
@@ -111,7 +112,7 @@ func cautioned(ts *testscript.TestScript, refused bool, args []string) {
 }
 
 func expectStop(ts *testscript.TestScript, args, doubts []string) {
-	var result struct{ Error officer.Failure }
+	var result struct{ Error fault.Failure }
 	if err := ts.Exec("hotline", append(slices.Clip(args), "--json")...); err == nil {
 		ts.Fatalf("the command goes on despite %v", doubts)
 	}

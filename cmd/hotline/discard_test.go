@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Promise: no option of any verb drops its first value for a second one.
@@ -74,9 +74,9 @@ func TestOptionSurvivesTheQuestions(t *testing.T) {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
 	}))
 	s.In = strings.NewReader("First?\n")
-	given := officer.Answers{"text": {"Second?"}, "to": {"XB"}, "status": {"TEST"}, "precedence": {"ROUTINE"}}
+	given := form.Answers{"text": {"Second?"}, "to": {"XB"}, "status": {"TEST"}, "precedence": {"ROUTINE"}}
 	p := s.NewPrinter(s.Err)
-	act, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
+	act, err := signing.PromptAnswers(t.Context(), s, p, form.Of(hotline.KindInquiry), "", given, given, false)
 	if err != nil {
 		t.Fatal(err)
 	}

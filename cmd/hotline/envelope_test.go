@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // envelopeFile writes an envelope from XB to XA and returns its path.
@@ -41,7 +41,7 @@ func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 		return hotline.Refuse(hotline.CodeBehind, "this log was set back")
 	}))
 	err := runAt(t.Context(), s, "envelope", "read", envelopeFile(t))
-	if f := officer.Explain(err); f.Code != string(hotline.CodeBehind) ||
+	if f := fault.Explain(err); f.Code != string(hotline.CodeBehind) ||
 		!strings.Contains(f.Next, "technician") {
 		t.Errorf("the officer reads: %v", f)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // The exit codes, beside cli.ExitInterrupted.
@@ -19,18 +19,18 @@ const (
 	exitUnknown     = 4
 )
 
-var exitCodes = map[officer.Effect]int{officer.Refused: exitRefused, officer.Invalid: exitUsage,
-	officer.Unreachable: exitUnreachable, officer.Unknown: exitUnknown}
+var exitCodes = map[fault.Effect]int{fault.Refused: exitRefused, fault.Invalid: exitUsage,
+	fault.Unreachable: exitUnreachable, fault.Unknown: exitUnknown}
 
 // classifyFailure maps a command's error to a Failure and an exit code. For a usage error, it names
 // the offending flag and points to the command's help.
-func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
-	f := *officer.ExplainFile(err)
+func classifyFailure(cmd *cobra.Command, err error) (*fault.Failure, int) {
+	f := *fault.ExplainFile(err)
 	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {
 		// cobra's usage errors have no type of their own
-		f = officer.Failure{Effect: officer.Invalid, Code: officer.CodeUsage, Text: text}
+		f = fault.Failure{Effect: fault.Invalid, Code: fault.CodeUsage, Text: text}
 	}
-	if f.Effect == officer.Invalid && f.Next == "" {
+	if f.Effect == fault.Invalid && f.Next == "" {
 		f.Next = "see " + cmd.CommandPath() + " --help"
 	}
 	if signing.IsRequestOutcomeField(f.Field) {

@@ -16,6 +16,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -83,7 +86,7 @@ func onStick(t *testing.T, o *network.Officer) (folder string) {
 
 func wantLogged(t *testing.T, s *officer.Session, want int, kinds ...hotline.Kind) {
 	t.Helper()
-	v, err := s.Connection().List(t.Context(), &officer.Filter{Kinds: kinds}, 100, 0)
+	v, err := s.Connection().List(t.Context(), &group.Filter{Kinds: kinds}, 100, 0)
 	must(t, err)
 	if len(v.Items) != want {
 		t.Errorf("the log has %d of %v, want %d", len(v.Items), kinds, want)
@@ -142,7 +145,7 @@ func TestFirstDay(t *testing.T) {
 	wantFile(false, config, "autostart")
 
 	colleague := onStick(t, xa.Officer("A1"))
-	if err := playFirstDay(t, colleague, home, "", secrets...); err == nil || officer.Explain(err).Code != string(hotline.CodeDuplicate) {
+	if err := playFirstDay(t, colleague, home, "", secrets...); err == nil || fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		t.Errorf("into another officer's home: %v", err)
 	}
 	must(t, playFirstDay(t, colleague, t.TempDir(), "n\nn\ny\n", secrets...))
@@ -193,10 +196,10 @@ func TestFirstDayLeavesNoSealingKey(t *testing.T) {
 	quick.Omit(t, "passphrases at their full cost")
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	folder, home := onStick(t, startParties(t, 2).Party("XA").Officer("O1")), t.TempDir()
-	settings, err := os.ReadFile(filepath.Join(folder, officer.SettingsFile))
+	settings, err := os.ReadFile(filepath.Join(folder, profile.SettingsFile))
 	must(t, err)
 	settings = append(settings, "sealing = 'sealing.key'\nsealing_passphrase = 'file:passphrase'\n"...)
-	must(t, os.WriteFile(filepath.Join(folder, officer.SettingsFile), settings, 0o600))
+	must(t, os.WriteFile(filepath.Join(folder, profile.SettingsFile), settings, 0o600))
 	must(t, os.Mkdir(filepath.Join(folder, "keyring"), 0o700))
 	secrets := []string{"sealing.key", "passphrase", "keyring/sealing-1.key"}
 	for _, name := range secrets {
@@ -320,7 +323,7 @@ func TestFirstDayFromZIP(t *testing.T) {
 	}
 	for _, h := range []zip.FileHeader{{Name: "x", UncompressedSize64: 1 << 30}, {Name: strings.Repeat("a/", 100)}} {
 		err := install("../", h)
-		if err == nil || officer.Explain(err).Code != string(hotline.CodeTooLarge) {
+		if err == nil || fault.Explain(err).Code != string(hotline.CodeTooLarge) {
 			t.Errorf("with %d bytes in %.20s: %v", h.UncompressedSize64, h.Name, err)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
 )
@@ -54,7 +54,7 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 	f.Arrive("XB", "Sealed.").Blind = nil
 	s.In = strings.NewReader("n\n")
 	if err := runAt(t.Context(), s, "ack", "--from", "XB"); err == nil ||
-		officer.Explain(err).Code != string(officer.CodeStopped) {
+		fault.Explain(err).Code != string(fault.CodeStopped) {
 		t.Fatalf("a no is answered with %v", err)
 	}
 	shown := fmt.Sprint(s.Err)

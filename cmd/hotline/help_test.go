@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/profile"
 )
 
 // dailyVerbs are the commands of an officer's and a technician's day.
@@ -107,7 +107,7 @@ func TestDailyCommandsHaveExamples(t *testing.T) {
 
 // Promise: the help on the profile names each of its keys.
 func TestHelpNamesEachKeyOfTheProfile(t *testing.T) {
-	for field := range reflect.TypeFor[officer.Settings]().Fields() {
+	for field := range reflect.TypeFor[profile.Settings]().Fields() {
 		key := field.Tag.Get("toml")
 		if key != "" && key != "-" && !strings.Contains(profileHelp, "\n    "+key+" =") &&
 			!strings.Contains(profileHelp, "\n    "+key+".") {

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/technician"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/network"
 )
 
@@ -47,7 +47,7 @@ func TestScriptKeepsCovers(t *testing.T) {
 	must(t, err)
 
 	for _, err := range []error{submit("20", "desk"), submit("2", "desk"), submit("20", "other")} {
-		if err == nil || officer.Explain(err).Code != string(officer.CodeStopped) {
+		if err == nil || fault.Explain(err).Code != string(fault.CodeStopped) {
 			t.Fatalf("got %v", err)
 		}
 	}

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -29,13 +30,13 @@ func TestWhoWillLeaveIsAPartyUntilThen(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	text := &officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
+	text := &compose.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "words"}}
 	if _, err := s.PrepareMessages(t.Context(), text); err != nil {
 		t.Errorf("before the party leaves: %v", err)
 	}
 	text.To = []hotline.Party{"XD"}
-	if _, err := s.PrepareMessages(t.Context(), text); err == nil || officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
+	if _, err := s.PrepareMessages(t.Context(), text); err == nil || fault.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a stranger: %v", err)
 	}
 }

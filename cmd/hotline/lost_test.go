@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/network"
@@ -126,7 +127,7 @@ func (p *pilot) sign(name string, args ...string) string {
 
 func (p *pilot) refuses(code hotline.Code, name string, args ...string) {
 	p.Helper()
-	if _, err := p.try(name, args...); err == nil || officer.Explain(err).Code != string(code) {
+	if _, err := p.try(name, args...); err == nil || fault.Explain(err).Code != string(code) {
 		p.Fatalf("%s: hotline %q: %v, want %s", name, args, err, code)
 	}
 }
@@ -280,7 +281,7 @@ func TestOldLostWarningIsWrittenAnew(t *testing.T) {
 		p.start("XB")
 
 		p.refuses(hotline.CodeRole, "XA-R1", "retry", id, "--yes")
-		p.refuses(officer.CodeUsage, "XA-O1", "retry", id, "--yes", "--releaser", "XA-L1")
+		p.refuses(fault.CodeUsage, "XA-O1", "retry", id, "--yes", "--releaser", "XA-L1")
 		anew := p.sign("XA-O1", "retry", id, "--yes")
 		p.refuses(hotline.CodeNotFound, "XA-R1", "retry", id, "--yes")
 		p.run("XA-R1", "release", anew, "--yes")

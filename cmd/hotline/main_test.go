@@ -16,7 +16,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -112,7 +112,7 @@ func TestEveryVerbIsDescribed(t *testing.T) {
 func TestFailureIsOneLine(t *testing.T) {
 	err := errors.Join(errors.New("first\nsecond"), fmt.Errorf("a.cbor: %w", hotline.Refuse(hotline.CodeNeed, "version 2 is\tmissing")))
 	var b strings.Builder
-	f := officer.ExplainFile(err)
+	f := fault.ExplainFile(err)
 	f.Write(&b, false)
 	if want := "hotline: need: first second a.cbor: version 2 is missing; put the documents before it beside it, then try again\n"; b.String() != want {
 		t.Errorf("got  %q\nwant %q", b.String(), want)
@@ -132,7 +132,7 @@ func TestNewPassphraseIsTypedTwice(t *testing.T) {
 		asked = append(asked, label)
 		return []byte(typed[len(asked)-1]), nil
 	}}
-	if _, err := a.ReadNewPassphrase("prompt", "passphrase of the root key"); err == nil || officer.Explain(err).Code != "passphrase" {
+	if _, err := a.ReadNewPassphrase("prompt", "passphrase of the root key"); err == nil || fault.Explain(err).Code != "passphrase" {
 		t.Errorf("two that differ are answered with %v", err)
 	}
 	pass, err := a.ReadNewPassphrase("prompt", "passphrase")

@@ -13,6 +13,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -104,7 +107,7 @@ func (c *fakeGroup) check(t *testing.T) {
 }
 
 // toAll announces an exercise to every party.
-var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"}, "begins": {"2026-03-01T12:00:00Z"},
+var toAll = form.Answers{"to": {form.Everybody}, "activity": {"exercise"}, "begins": {"2026-03-01T12:00:00Z"},
 	"until": {"2026-03-01T13:00:00Z"}, "text": {"A drill."}}
 
 // Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party
@@ -114,8 +117,8 @@ func TestRetryFinishesAnAct(t *testing.T) {
 	t.Parallel()
 	c := &fakeGroup{busy: 2}
 	s := sessionAt(t, c, sixty()...)
-	err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindAdvanceNotice), "", toAll)
-	if f := officer.Explain(err); f.Effect != officer.Unknown || !strings.Contains(f.Next, "hotline retry") {
+	err := signing.SendForm(t.Context(), s, form.Of(hotline.KindAdvanceNotice), "", toAll)
+	if f := fault.Explain(err); f.Effect != fault.Unknown || !strings.Contains(f.Next, "hotline retry") {
 		t.Errorf("after a part the officer reads %v", err)
 	}
 	if err := runAt(t.Context(), s, "retry"); err != nil {
@@ -129,17 +132,17 @@ func TestRetryFinishesAnAct(t *testing.T) {
 func TestSameCommandGoesOn(t *testing.T) {
 	quick.Omit(t, "sixty parties")
 	t.Parallel()
-	for name, given := range map[string]officer.Answers{
+	for name, given := range map[string]form.Answers{
 		"advance-notice": toAll,
-		"inquiry":        {"to": {officer.Everybody}, "question": {"Who has seen this?"}, "releaser": {"XA-R1"}},
+		"inquiry":        {"to": {form.Everybody}, "question": {"Who has seen this?"}, "releaser": {"XA-R1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &fakeGroup{busy: 2}
 			s := sessionAt(t, c, sixty()...)
 			var said []string
 			s.Warn = func(err error) { said = append(said, err.Error()) }
-			f := officer.FormOf(kindNamed(t, name))
-			if err := signing.SendForm(t.Context(), s, f, "", given); officer.Explain(err).Effect != officer.Unknown {
+			f := form.Of(kindNamed(t, name))
+			if err := signing.SendForm(t.Context(), s, f, "", given); fault.Explain(err).Effect != fault.Unknown {
 				t.Errorf("after a part the officer reads %v", err)
 			}
 			if err := signing.SendForm(t.Context(), s, f, "", given); err != nil {
@@ -171,7 +174,7 @@ func TestSameCommandGoesOn(t *testing.T) {
 func TestOneJudgementNamesEveryParty(t *testing.T) {
 	c := new(fakeGroup)
 	s := sessionAt(t, c, sixty()...)
-	m := &officer.Message{Kind: hotline.KindAssessment, Status: hotline.Actual, Precedence: hotline.Flash,
+	m := &compose.Message{Kind: hotline.KindAssessment, Status: hotline.Actual, Precedence: hotline.Flash,
 		Notify: append(sixty(), "XB"), Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}},
 		Re: &hotline.ID{1}, Assessed: s.Time(), Verdict: hotline.Notifiable, Body: &hotline.Assessment{Facts: hotlinetest.Facts()}}
 	if _, err := s.Signer().Deliver(t.Context(), m); err != nil {
@@ -201,8 +204,8 @@ func kindNamed(t *testing.T, name string) hotline.Kind {
 func TestTextReachesEveryParty(t *testing.T) {
 	c := new(fakeGroup)
 	s := sessionAt(t, c, "XC", "XD")
-	if err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindText), "",
-		officer.Answers{"to": {officer.Everybody}, "text": {"Are you there?"}}); err != nil {
+	if err := signing.SendForm(t.Context(), s, form.Of(hotline.KindText), "",
+		form.Answers{"to": {form.Everybody}, "text": {"Are you there?"}}); err != nil {
 		t.Fatal(err)
 	}
 	if _, sent := c.held(); len(sent) != 3 {
@@ -214,7 +217,7 @@ func TestTextReachesEveryParty(t *testing.T) {
 func TestOneActReachesEveryParty(t *testing.T) {
 	c := new(fakeGroup)
 	s := sessionAt(t, c, sixty()...)
-	if err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindAdvanceNotice), "", toAll); err != nil {
+	if err := signing.SendForm(t.Context(), s, form.Of(hotline.KindAdvanceNotice), "", toAll); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)
@@ -229,14 +232,14 @@ func TestOneReleaseReachesEveryParty(t *testing.T) {
 	s := sessionAt(t, c, sixty()...)
 	ask := func(to, question string) {
 		t.Helper()
-		err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindInquiry), "",
-			officer.Answers{"to": {to}, "question": {question}, "releaser": {"XA-R1"}})
+		err := signing.SendForm(t.Context(), s, form.Of(hotline.KindInquiry), "",
+			form.Answers{"to": {to}, "question": {question}, "releaser": {"XA-R1"}})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	ask("XB", "Is this yours?")
-	ask(officer.Everybody, "Who has seen this?")
+	ask(form.Everybody, "Who has seen this?")
 	s.Key, s.Settings.Officer = hotlinetest.NewParty("XA", "seat").Officer("R1"), "XA-R1"
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)

@@ -21,7 +21,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -126,14 +128,14 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 		sealed, _ := filepath.Glob(filepath.Join(home, "unsent", "*.json"))
 		return len(sealed) > 0
 	})
-	profile := filepath.Join(home, officer.SettingsFile)
+	profile := filepath.Join(home, profile.SettingsFile)
 	settings := contentsOf(t, home)[profile] + "[mobile] # mine\nkey = 'site.key'\n"
 	must(t, os.WriteFile(profile, []byte(settings), 0o600))
 	before := contentsOf(t, home)
 	wantRefusal := func(folder string, code hotline.Code, secrets ...string) {
 		t.Helper()
 		was := contentsOf(t, home)
-		if err := playFirstDay(t, folder, home, no, secrets...); err == nil || code != "" && officer.Explain(err).Code != string(code) {
+		if err := playFirstDay(t, folder, home, no, secrets...); err == nil || code != "" && fault.Explain(err).Code != string(code) {
 			t.Errorf("%v, want %s", err, code)
 		}
 		if !maps.Equal(was, contentsOf(t, home)) {

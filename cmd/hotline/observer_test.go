@@ -16,6 +16,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -39,7 +42,7 @@ func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party)
 	}
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }
 	return &cli.Session{App: &cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: now, Lang: string(l)},
-		Session: &officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
+		Session: &officer.Session{Settings: &profile.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
 }
 
 // TestObserverIsShownAsOne: an officer sees the observers, and whether an independent witness
@@ -83,8 +86,8 @@ func TestObserverIsShownAsOne(t *testing.T) {
 func TestNothingIsComposedForAnObserver(t *testing.T) {
 	s := observedSeat(t, codebook.English, "XC")
 	s.Self = s.Directory().OfficerByName("XB-L1")
-	m := &officer.Message{Kind: hotline.KindText, To: []hotline.Party{"XC"}, Status: hotline.Actual, Body: &hotline.Note{Text: "words"}}
-	var f *officer.Failure
+	m := &compose.Message{Kind: hotline.KindText, To: []hotline.Party{"XC"}, Status: hotline.Actual, Body: &hotline.Note{Text: "words"}}
+	var f *fault.Failure
 	if _, err := s.PrepareMessages(t.Context(), m); !errors.As(err, &f) || f.Code != string(hotline.CodeObserver) {
 		t.Errorf("a body for an observer: %v", err)
 	}

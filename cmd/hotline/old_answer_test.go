@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
@@ -108,7 +109,7 @@ func TestReadingFailsOnAnOldAnswer(t *testing.T) {
 		must(t, err)
 		defer s.Close()
 		st, err := client.New(s).Read(t.Context(), id)
-		if err == nil || officer.Explain(err).Code != cli.OldAnswer || st == nil || st.Stale == nil {
+		if err == nil || fault.Explain(err).Code != cli.OldAnswer || st == nil || st.Stale == nil {
 			t.Errorf("Read returns %+v, %v", st, err)
 		}
 	})

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
@@ -58,7 +59,7 @@ func TestRefusalEndsTheWaitForAFile(t *testing.T) {
 		}
 	}))
 	err = s.Reader().AwaitFile(ctx, st.ID.String())
-	if ctx.Err() != nil || len(refusals) > 0 || officer.Explain(err).Code != string(hotline.CodeDenied) {
+	if ctx.Err() != nil || len(refusals) > 0 || fault.Explain(err).Code != string(hotline.CodeDenied) {
 		t.Errorf("the wait ends with %v, and %d refusals are left", err, len(refusals))
 	}
 }
@@ -73,7 +74,7 @@ func TestReaderIsRefusedAStricterFile(t *testing.T) {
 	d.must(os.WriteFile(path, []byte("a line"), 0o600))
 	var id string
 	_, err := d.execute(t.Context(), "XA-O1", func(ctx context.Context, s *cli.Session) {
-		m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindEvidence), asked, officer.Answers{
+		m, err := s.Composer().Fill(ctx, form.Of(hotline.KindEvidence), asked, form.Answers{
 			"text": {"Our log."}, "obtained": {"sensors"}, "attached": {path}, "releaser": {"XA-R1"}})
 		d.must(err)
 		m.Body.(*hotline.Evidence).File.TLP = hotline.TLPRed
@@ -89,7 +90,7 @@ func TestReaderIsRefusedAStricterFile(t *testing.T) {
 	dir := t.TempDir()
 	for _, wait := range []string{"--wait=false", "--wait"} {
 		_, err := d.execute(ctx, "XA-P1", nil, "file", "save", id, dir, wait)
-		if err == nil || officer.Explain(err).Code != string(hotline.CodeDenied) {
+		if err == nil || fault.Explain(err).Code != string(hotline.CodeDenied) {
 			t.Errorf("with %s: %v", wait, err)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Promise: the terminal offers no suspended officer as the second signer.
@@ -26,8 +26,8 @@ func TestPromptLeavesOutSuspendedOfficers(t *testing.T) {
 	}))
 	s.Self = new(*s.Self)
 	s.Self.Roles = hotline.Roles // so that any colleague can take over
-	given := officer.Answers{"text": {"All quiet."}, "precedence": {"ROUTINE"}, "status": {"TEST"}, "case": nil}
-	_, err := signing.PromptAnswers(t.Context(), s, s.NewPrinter(s.Err), officer.FormOf(hotline.KindHandover), "",
+	given := form.Answers{"text": {"All quiet."}, "precedence": {"ROUTINE"}, "status": {"TEST"}, "case": nil}
+	_, err := signing.PromptAnswers(t.Context(), s, s.NewPrinter(s.Err), form.Of(hotline.KindHandover), "",
 		given, given, false)
 	if got := fmt.Sprint(s.Err); strings.Contains(got, "XA-L1") || !strings.Contains(got, "XA-L2") {
 		t.Errorf("%v after:\n%s", err, got)
@@ -48,9 +48,9 @@ func TestPromptNamesTheOfficerOnCall(t *testing.T) {
 	w := rota.Watch{From: s.Time() - rota.Minute, Until: s.Time() + 60*rota.Minute, Officers: []string{last}}
 	ladder = &hotline.Ladder{From: w.From, Until: w.Until,
 		Rotas: []hotline.Rota{rota.Pack(&rota.Rota{Name: "desk", Watches: []rota.Watch{w}})}}
-	given := officer.Answers{"text": {"All quiet."}, "precedence": {"ROUTINE"}, "status": {"TEST"}, "case": nil}
+	given := form.Answers{"text": {"All quiet."}, "precedence": {"ROUTINE"}, "status": {"TEST"}, "case": nil}
 	p := s.NewPrinter(s.Err)
-	_, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindHandover), "", given, given, false)
+	_, err := signing.PromptAnswers(t.Context(), s, p, form.Of(hotline.KindHandover), "", given, given, false)
 	want := fmt.Sprintf("%d  %s\n", len(choices), p.Text("terminal.on-call", "officer", last))
 	if got := fmt.Sprint(s.Err); !strings.Contains(got, want) {
 		t.Errorf("%v, and no %q in:\n%s", err, want, got)
@@ -67,8 +67,8 @@ func TestPromptProposesOptions(t *testing.T) {
 		s.In = strings.NewReader(typed)
 		p := s.NewPrinter(s.Err)
 		p.Book = codebook.Open(codebook.French)
-		given := officer.Answers{"text": {"Quand ?"}, "precedence": {"ROUTINE"}, "to": {"XB"}, "matter": {"other"}}
-		_, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindQuestion), "", nil, given, false)
+		given := form.Answers{"text": {"Quand ?"}, "precedence": {"ROUTINE"}, "to": {"XB"}, "matter": {"other"}}
+		_, err := signing.PromptAnswers(t.Context(), s, p, form.Of(hotline.KindQuestion), "", nil, given, false)
 		if got := fmt.Sprint(given["option"]); got != want {
 			t.Errorf("the options are %s, after %v:\n%s", got, err, s.Err)
 		}

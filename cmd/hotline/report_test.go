@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -30,7 +30,7 @@ func (d farDesks) try(in io.Reader, name string, args ...string) string {
 	root := newRootCmdOf(&cli.App{In: in, Out: &out, Err: &out, Clock: d.Now, Dialer: d.Dialer})
 	root.SetArgs(append([]string{"--home", d.Parties[name[1]-'A'].Officer(name[3:]).Home}, args...))
 	if err := root.Execute(); err != nil {
-		out.WriteString("FAILED " + officer.Explain(err).Error())
+		out.WriteString("FAILED " + fault.Explain(err).Error())
 	}
 	time.Sleep(time.Second) // until the other party has it
 	return out.String()

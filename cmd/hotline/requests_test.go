@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -29,7 +30,7 @@ func proposedReply(ts *testscript.TestScript, _ bool, args []string) {
 	s, err := officer.Open(ctx, officer.Options{Home: strings.TrimPrefix(args[0], "--home=")})
 	ts.Check(err)
 	defer s.Close()
-	g, err := s.Composer().Guide(ctx, officer.FormOf(hotline.KindReply), args[1], officer.Answers{})
+	g, err := s.Composer().Guide(ctx, form.Of(hotline.KindReply), args[1], form.Answers{})
 	ts.Check(err)
 	for _, q := range g.Questions {
 		fmt.Fprintln(ts.Stdout(), q.Name, q.Usual)

@@ -27,6 +27,8 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 )
 
 // This file has the three doors of TestSameAnswersSignTheSameAtEachDoor.
@@ -37,7 +39,7 @@ type trial struct {
 	verb    []string
 	page    string // where the browser begins
 	about   string
-	answers officer.Answers
+	answers form.Answers
 	// typed names the answers that the officer gives at the terminal's prompts, and not as options.
 	typed []string
 }
@@ -61,7 +63,7 @@ func (x *trial) args(leaveOut ...string) []string {
 // outcome is what has happened at one door.
 type outcome struct {
 	signed  []signedContent
-	failure *officer.Failure // of a command
+	failure *fault.Failure // of a command
 	// confirmed is set if a person has said yes to a review, and shown has the codes on it.
 	confirmed bool
 	shown     []string
@@ -99,7 +101,7 @@ func (s *seat) leave() []signedContent {
 	return signed
 }
 
-func (s *seat) command(in io.Reader, screen io.Writer, args []string) *officer.Failure {
+func (s *seat) command(in io.Reader, screen io.Writer, args []string) *fault.Failure {
 	a := &cli.App{In: in, Out: io.Discard, Err: screen, Clock: s.session.Now, Opened: s.session}
 	root := newRootCmdOf(a)
 	root.SetArgs(append([]string{"--home", s.home(s.session.Self.Name), "--lang", "en"}, args...))
@@ -131,7 +133,7 @@ func (s *seat) asScript(x *trial, despite ...string) outcome {
 // a question to which the trial has no answer, they give up.
 func (s *seat) atTerminal(x *trial) outcome {
 	keyboard, tty := openTerminal(s.T)
-	ended := make(chan *officer.Failure, 1)
+	ended := make(chan *fault.Failure, 1)
 	go func() {
 		ended <- s.command(tty, tty, x.args(x.typed...))
 		_ = tty.Close() // which ends the reading below

@@ -13,7 +13,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
@@ -24,7 +26,7 @@ import (
 // Each seed makes a story between real groups, and draws answers for each act in it. All doors
 // start from the end of that story: see [heldGroup].
 func TestSameAnswersSignTheSameAtEachDoor(t *testing.T) {
-	for _, f := range officer.Forms {
+	for _, f := range form.Forms {
 		if !slices.ContainsFunc(append(drawnActs, drawnTally), func(a drawnAct) bool { return a.kind == f.Kind && a.name == "" }) {
 			t.Errorf("drawnActs has no row for %s", f.Kind)
 		}
@@ -134,11 +136,11 @@ func compareDoors(s *seat, x *trial, kind hotline.Kind) (notes []string, fault s
 }
 
 // lacks reports whether a failure is about an answer that the trial has left out.
-func (x *trial) lacks(f *officer.Failure) bool {
+func (x *trial) lacks(f *fault.Failure) bool {
 	switch {
 	case f.Code == string(hotline.CodeMissingAuthor):
 		return x.answers[schema.Releaser] == nil
-	case f.Code != officer.CodeUsage:
+	case f.Code != fault.CodeUsage:
 		return false
 	case f.Field != "":
 		return x.answers[f.Field] == nil
@@ -216,19 +218,19 @@ func (a *drawnAct) String() string {
 // draw returns a trial. The answers in fixed are always given, and "about" among them is the subject.
 func (a *drawnAct) draw(s *signingStory, d dice, fixed choices) *trial {
 	always := choices{"about": a.about}.and(a.always).and(fixed)
-	x := &trial{officer: a.by, verb: strings.Fields(a.verb), page: s.expand(a.page), answers: officer.Answers{}}
+	x := &trial{officer: a.by, verb: strings.Fields(a.verb), page: s.expand(a.page), answers: form.Answers{}}
 	if about := always["about"]; about != nil {
 		x.about = s.expand(d.pick(about...))
 	}
 	delete(always, "about")
 
-	var fields []officer.Field
+	var fields []form.Field
 	switch {
 	case a.verb == "":
 		x.verb, x.page = verbOf(a.kind), cmp.Or(x.page, "write/hotline/"+a.kind.String()+"?about=")
-		fields = officer.FormOf(a.kind).Fields()
+		fields = form.Of(a.kind).Fields()
 	case a.verb == "warn":
-		fields = officer.WarningFields()
+		fields = guide.WarningFields()
 	}
 	x.page += x.about
 
@@ -246,7 +248,7 @@ func (a *drawnAct) draw(s *signingStory, d dice, fixed choices) *trial {
 		if value := d.pick(often[name]...); value != "" {
 			x.answers[name] = strings.Split(s.expand(value), "|")
 		}
-		isOnMenu := x.answers[name] != nil && x.answers.Text(name) != officer.Everybody // a short menu lacks it
+		isOnMenu := x.answers[name] != nil && x.answers.Text(name) != form.Everybody // a short menu lacks it
 		if isOnMenu && slices.Contains(typedAnswers, name) && d.IntN(2) == 0 {
 			x.typed = append(x.typed, name)
 		}

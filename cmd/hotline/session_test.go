@@ -18,6 +18,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
@@ -27,8 +30,8 @@ type hostFunc = desktest.Host
 
 // detection is the form of a detection, and seen its least answers.
 var (
-	detection = officer.FormOf(hotline.KindDetection)
-	seen      = officer.Answers{"text": {"seen"}, "precedence": {"FLASH"}}
+	detection = form.Of(hotline.KindDetection)
+	seen      = form.Answers{"text": {"seen"}, "precedence": {"FLASH"}}
 )
 
 // sessionAt makes a session of XA-O1 at a host, under a convention with XB and further parties.
@@ -77,7 +80,7 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 		return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 9, Existing: true}})
 	}))
 	err := signing.SendForm(ctx, s, detection, "", seen)
-	if f := officer.Explain(err); f.Effect != officer.Unknown || f.Code != string(hotline.CodeUnknown) ||
+	if f := fault.Explain(err); f.Effect != fault.Unknown || f.Code != string(hotline.CodeUnknown) ||
 		!strings.Contains(f.Next, "hotline retry") {
 		t.Fatalf("%+v", err)
 	}
@@ -152,7 +155,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	}
 	told := func(what string, err error) {
 		t.Helper()
-		if f := officer.Explain(err); f.Effect != officer.Unknown {
+		if f := fault.Explain(err); f.Effect != fault.Unknown {
 			t.Errorf("%s: effect %d, %s", what, f.Effect, f.Error())
 		}
 		if left := unsettled(s, t); len(left) != 1 {
@@ -191,7 +194,7 @@ func TestUnreachedRetryForgetsNothing(t *testing.T) {
 	}))
 	_ = signing.SendForm(ctx, s, detection, "", seen)
 	s.Client.Close()
-	if f := officer.Explain(runAt(t.Context(), s, "retry")); f.Effect != officer.Unknown || len(unsettled(s, t)) != 1 {
+	if f := fault.Explain(runAt(t.Context(), s, "retry")); f.Effect != fault.Unknown || len(unsettled(s, t)) != 1 {
 		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(unsettled(s, t)))
 	}
 }
@@ -213,8 +216,8 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 		return ctx
 	}
 	_ = signing.SendForm(within(), s, detection, "", seen)
-	f := officer.Explain(runAt(within(), s, "retry"))
-	if f.Effect != officer.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
+	f := fault.Explain(runAt(within(), s, "retry"))
+	if f.Effect != fault.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
 		t.Errorf("effect %d, %s", f.Effect, f.Error())
 	}
 }
@@ -223,7 +226,7 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 // something may have been done.
 func TestUnknownGoesBeforeOtherFailures(t *testing.T) {
 	err := errors.Join(hotline.Refuse(hotline.CodeUnknown, "not known"), fmt.Errorf("%w: gone", desk.ErrUnreachable))
-	if f := officer.Explain(err); f.Effect != officer.Unknown {
+	if f := fault.Explain(err); f.Effect != fault.Unknown {
 		t.Errorf("effect %d, %s", f.Effect, f.Error())
 	}
 }
@@ -266,7 +269,7 @@ func TestRefusedSubmissionIsForgotten(t *testing.T) {
 		return hotline.Refuse(hotline.CodeStale, "too old")
 	}))
 	err := signing.SendForm(t.Context(), s, detection, "", seen)
-	if f := officer.Explain(err); f.Effect != officer.Refused || f.Code != "stale" {
+	if f := fault.Explain(err); f.Effect != fault.Refused || f.Code != "stale" {
 		t.Errorf("%+v", f)
 	}
 	if left, err := os.ReadDir(filepath.Join(s.Home, "unsettled")); err != nil || len(left) != 0 {
@@ -283,7 +286,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Status: status})
 	}))
-	raw := signedElsewhere(t, status, &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	raw := signedElsewhere(t, status, &compose.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "hello"}})
 	st, err := hotline.Parse(raw)
 	if err != nil {
@@ -307,9 +310,9 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 	if _, _, err := st.OpenSealed(hotlinetest.NewParty("XC", "seat").Sealing); err == nil {
 		t.Error("a third party reads it")
 	}
-	if _, err := s.PrepareMessages(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+	if _, err := s.PrepareMessages(t.Context(), &compose.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
 		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" ||
-		officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
+		fault.Explain(err).Code != string(hotline.CodeWrongAddressee) {
 		t.Errorf("to a party without a directory: %v", err)
 	}
 }
@@ -353,7 +356,7 @@ func TestNodeThatShowsAnotherStatementIsNotBelieved(t *testing.T) {
 
 // signedElsewhere returns m as it is signed at a desk whose group takes everything, and has this
 // status.
-func signedElsewhere(t *testing.T, status *desk.StatusView, m *officer.Message) []byte {
+func signedElsewhere(t *testing.T, status *desk.StatusView, m *compose.Message) []byte {
 	t.Helper()
 	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
 		if req.Submit == nil {

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -95,7 +96,7 @@ func TestAckWithoutIDAsksAboutTheMostUrgent(t *testing.T) {
 	var shown strings.Builder
 	s.Err, s.In, s.Self = &shown, strings.NewReader("no\n"), &hotline.Officer{Name: "XA-L1"}
 	if err := runAt(t.Context(), s, "ack"); err == nil ||
-		officer.Explain(err).Code != string(officer.CodeStopped) {
+		fault.Explain(err).Code != string(fault.CodeStopped) {
 		t.Errorf("a no is answered with %v", err)
 	}
 	if !strings.Contains(shown.String(), flash.ID.String()) || !strings.Contains(shown.String(), "acknowledgement as XA-L1? [y/N]") {
@@ -118,7 +119,7 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, _ func(*desk.Reply) error) error {
 		return hotline.Refuse(hotline.CodeNotFound, "")
 	}))
-	s.Settings = &officer.Settings{Prefixes: []string{"198.51.100.0/24"}}
+	s.Settings = &profile.Settings{Prefixes: []string{"198.51.100.0/24"}}
 	for feed, want := range map[string]string{
 		strings.Repeat("<no json>\n", 206): "206 of 206 lines cannot be read as suricata; line 1: ",
 		"":                                 "",
@@ -128,16 +129,16 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 		s.In = strings.NewReader(feed)
 		err := runAt(t.Context(), s, "detect", "--from", "suricata", "-")
 		if want == "" && err != nil ||
-			want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
+			want != "" && (err == nil || !strings.Contains(err.Error(), want) || fault.Explain(err).Effect != fault.Refused) {
 			t.Errorf("%.40q: %v, want %q", feed, err, want)
 		}
 	}
 	err := runAt(t.Context(), s, "send", "supplement", "01234567", "--file", "body.json", "--text", "Not said.",
 		"--precedence", "FLASH")
-	if err == nil || officer.Explain(err).Effect != officer.Invalid || !strings.Contains(err.Error(), "leave out --text ") {
+	if err == nil || fault.Explain(err).Effect != fault.Invalid || !strings.Contains(err.Error(), "leave out --text ") {
 		t.Errorf("--file and --text: %v", err)
 	}
-	if err := runAt(t.Context(), s, "release", "--yes"); err == nil || officer.Explain(err).Effect != officer.Invalid {
+	if err := runAt(t.Context(), s, "release", "--yes"); err == nil || fault.Explain(err).Effect != fault.Invalid {
 		t.Errorf("release --yes without an id: %v", err)
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
@@ -40,7 +42,7 @@ func TestUnreadableContentLogsADetection(t *testing.T) {
 		var out, errOut strings.Builder
 		a := cli.NewApp(strings.NewReader(x.input), &out, &errOut)
 		code, stderr := execute(a, newRootCmdOf(a), append(args, "--home", home)), errOut.String()
-		var result struct{ Error officer.Failure }
+		var result struct{ Error fault.Failure }
 		if err := json.Unmarshal([]byte(stderr), &result); err != nil || code != 1 || result.Error.Case == "" {
 			t.Errorf("%s %.20q: exit code %d, %.300s", x.option, x.input, code, stderr)
 		}
@@ -96,7 +98,7 @@ func breakAt(s *officer.Session, submission int, taken bool) *officer.Session {
 	return &broken
 }
 
-func runWarning(ctx context.Context, s *officer.Session, given officer.Answers) (*officer.Warning, error) {
+func runWarning(ctx context.Context, s *officer.Session, given form.Answers) (*officer.Warning, error) {
 	if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
 		return nil, err
 	}
@@ -125,13 +127,13 @@ func TestWarningResumesAfterEachStep(t *testing.T) {
 		must(t, err)
 	}
 	s, cases := openSession(t, xa.Officer("O1")), 0
-	answers := func() officer.Answers {
+	answers := func() form.Answers {
 		cases++
-		return officer.Answers{"observation": {"198.51.100.7 -> 203.0.113.60\n198.51.100.7 -> 192.0.2.90"},
+		return form.Answers{"observation": {"198.51.100.7 -> 203.0.113.60\n198.51.100.7 -> 192.0.2.90"},
 			"text": {fmt.Sprint("attack ", cases)}, "answer": {"yes", "yes", "yes", "yes"}, "nature": {"attack"},
 			"category": {"other"}, "relation": {"origin"}, "state": {"ongoing"}}
 	}
-	check := func(name string, given officer.Answers) {
+	check := func(name string, given form.Answers) {
 		w, err := s.Composer().PlanWarning(ctx, "", given)
 		must(t, err)
 		var got []string
@@ -180,7 +182,7 @@ func TestWarningResumesAfterEachStep(t *testing.T) {
 	check("overtaken", given)
 
 	// Answers under the convention's threshold end the warning with its assessment.
-	w, err := runWarning(ctx, s, officer.Answers{"text": {"a scan"}, "answer": {"no", "no", "no", "no"}})
+	w, err := runWarning(ctx, s, form.Answers{"text": {"a scan"}, "answer": {"no", "no", "no", "no"}})
 	must(t, err)
 	if !w.Below || len(w.Steps) != 2 {
 		t.Errorf("below the threshold: %t, with %d statements", w.Below, len(w.Steps))

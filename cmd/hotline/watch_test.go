@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Promise: a node that is cut off from its group gives no watch, since it hears of no alarm. The
@@ -31,7 +31,7 @@ func TestWatchNeedsAGroup(t *testing.T) {
 		}
 		end()
 	}, func(err error) {
-		if officer.Explain(err).Code != string(hotline.CodeNotLeader) {
+		if fault.Explain(err).Code != string(hotline.CodeNotLeader) {
 			t.Error(err)
 		}
 		led.Store(true)

@@ -20,11 +20,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Error is the type of every error from this package, except that of an ended context. Programs
 // match on its Code, which is that of the hotline command; Next is a hint for people.
-type Error = officer.Failure
+type Error = fault.Failure
 
 // Client is a connection to a party's nodes. It fails over between them, and takes up new
 // directories by itself. It is safe for concurrent use.
@@ -92,8 +93,8 @@ func toClientError(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
 	}
-	f := officer.Explain(err)
-	if ctx.Err() != nil && f.Effect != officer.Unknown {
+	f := fault.Explain(err)
+	if ctx.Err() != nil && f.Effect != fault.Unknown {
 		return ctx.Err()
 	}
 	return f

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Event is one entry of the party's log, with the header fields of its statement. Its Type is
@@ -79,10 +79,10 @@ func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest
 		case err == nil || ctx.Err() != nil:
 			return v, err
 		case hotline.CodeOf(err) == hotline.CodeBusy && attempt < busyAttempts:
-		case !r.Wait || !isTemporary(officer.Explain(err)):
+		case !r.Wait || !isTemporary(fault.Explain(err)):
 			return nil, err
 		case !warned:
-			c.reportNonFatalError(fmt.Errorf("no events for now, still trying: %s", officer.Explain(err).Text))
+			c.reportNonFatalError(fmt.Errorf("no events for now, still trying: %s", fault.Explain(err).Text))
 			warned = true
 		}
 		sleep.For(ctx, hotline.DeskRetry)
@@ -91,7 +91,7 @@ func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest
 
 // isTemporary reports whether a failure may end without anybody changing the request or the key.
 func isTemporary(f *Error) bool {
-	return f.Effect == officer.Unreachable || f.Effect == officer.Unknown || slices.Contains(
+	return f.Effect == fault.Unreachable || f.Effect == fault.Unknown || slices.Contains(
 		[]hotline.Code{hotline.CodeBusy, hotline.CodeNotLeader, hotline.CodeBehind, hotline.CodeInternal},
 		hotline.Code(f.Code))
 }

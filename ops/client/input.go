@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -45,9 +47,9 @@ func (c *Client) Detect(ctx context.Context, d Detection) (id hotline.CaseID, op
 func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent, error) {
 	text, err := strict.Text([]byte(d.Text)) // ticket systems end lines with CR LF
 	if err != nil {
-		return nil, officer.Wrong(schema.Text, "%v", err)
+		return nil, fault.Wrong(schema.Text, "%v", err)
 	}
-	given := officer.Answers{schema.Text: {string(text)}, schema.Observation: d.Observations}
+	given := form.Answers{schema.Text: {string(text)}, schema.Observation: d.Observations}
 	if !d.Time.IsZero() {
 		given[schema.Detected] = []string{d.Time.Format(time.RFC3339Nano)}
 	}

@@ -10,6 +10,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -40,9 +44,9 @@ type Statement struct {
 // together with an error of the code "old-answer".
 func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
 	ctx = desk.TrackStale(ctx)
-	st, err := c.readAndVerify(ctx, officer.PlainID(id))
+	st, err := c.readAndVerify(ctx, needs.PlainID(id))
 	if err != nil {
-		return nil, toClientError(ctx, officer.DoubtIfStale(ctx, err))
+		return nil, toClientError(ctx, query.DoubtIfStale(ctx, err))
 	}
 	st.Stale = desk.StaleAnswer(ctx)
 	return st, officer.CheckAge(ctx)
@@ -61,12 +65,12 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 			return nil, err
 		}
 		if err := s.Profile().Verify(st); err != nil {
-			return nil, officer.Refuse(hotline.CodeBadSignature, "settle that first: "+show,
+			return nil, fault.Refuse(hotline.CodeBadSignature, "settle that first: "+show,
 				"the statement is not proven: %v", err)
 		}
 	}
 	if v.Item.Code != "" {
-		return nil, officer.Refuse(v.Item.Code, "hotline send text asks its author to send it again",
+		return nil, fault.Refuse(v.Item.Code, "hotline send text asks its author to send it again",
 			"our group rejected %s %s", st.Header.Kind, st.ID.Short())
 	}
 	body, err := view.OpenBody(st, v.Body, v.Blind)
@@ -74,7 +78,7 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 		if err != nil {
 			why = err.Error()
 		}
-		return nil, officer.Refuse(hotline.CodeUnreadable, show+" shows its header",
+		return nil, fault.Refuse(hotline.CodeUnreadable, show+" shows its header",
 			"the content of %s %s cannot be read: %s", st.Header.Kind, st.ID.Short(), view.OneLine(why))
 	}
 	if err := s.Reader().MarkRetracted(ctx, &v.Item); err != nil {
@@ -99,7 +103,7 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 func (s *Statement) Export(format string) ([]byte, error) {
 	data, err := indicators.Write(format, s.Report())
 	if err != nil {
-		return nil, officer.Wrong("", "%v", err)
+		return nil, fault.Wrong("", "%v", err)
 	}
 	return data, nil
 }
@@ -107,7 +111,7 @@ func (s *Statement) Export(format string) ([]byte, error) {
 // Report returns the statement's indicators and incident description as [Statement.Export] would
 // encode them, for programs that adjust them first.
 func (s *Statement) Report() *indicators.Report {
-	r := officer.IndicatorReportOf(s.Statement, s.Body)
+	r := history.ReportOf(s.Statement, s.Body)
 	r.Retracted = s.Retracted
 	r.Nodes, r.Spared, r.Foreign, r.Case = s.known.Nodes, s.known.Spared, s.known.Foreign, s.known.Case
 	return r

@@ -12,9 +12,11 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -54,8 +56,8 @@ type Act struct {
 // addressees, and the retractions of a correction.
 type Part struct {
 	// A new statement has the first two, and a draft to release the third.
-	Message  *Message
-	Unsigned *Unsigned
+	Message  *compose.Message
+	Unsigned *sign.Unsigned
 	Draft    *view.Draft
 
 	Skipped bool       // set it to leave a draft waiting
@@ -103,7 +105,7 @@ func CheckActAge(made, now time.Time) error {
 	if elapsed.Between(made, now) <= ActLifetime {
 		return nil
 	}
-	return fault.WithCause(Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(ActLifetime)), ErrOutdated)
+	return fault.WithCause(fault.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(ActLifetime)), ErrOutdated)
 }
 
 func (s *Session) newAct(kind steps, parts ...*Part) *Act {
@@ -158,7 +160,7 @@ func (a *Act) checkForNews(ctx context.Context, shown *SigningReview) error {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	c := a.session.Composer()
-	news := review.FreshNews(shown, func(d *view.Draft) (*Check, error) {
+	news := review.FreshNews(shown, func(d *view.Draft) (*review.Check, error) {
 		found, _, err := c.checkDraft(ctx, messageOfDraft(d), d)
 		return found, err
 	})
@@ -169,7 +171,7 @@ func (a *Act) checkForNews(ctx context.Context, shown *SigningReview) error {
 	}
 
 	// Another review would change nothing about a closed question.
-	if news == nil || Explain(news).Code == string(hotline.CodeNotOwed) {
+	if news == nil || fault.Explain(news).Code == string(hotline.CodeNotOwed) {
 		return news
 	}
 	return fault.WithCause(news, ErrOutdated)

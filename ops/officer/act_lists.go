@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
@@ -27,7 +29,7 @@ func (s *Session) PrepareContacts(ctx context.Context, points []hotline.ContactP
 func (s *Session) PrepareNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (*Act, error) {
 	parts, id := splitNetworkList(sensor.Summarise(list))
 	if len(parts) == 0 || len(parts) > hotline.MaxNetworkParts {
-		return nil, SayWrong("", "networks-size", "count", len(list), "most", hotline.MaxNetworkParts)
+		return nil, fault.SayWrong("", "networks-size", "count", len(list), "most", hotline.MaxNetworkParts)
 	}
 	var bodies []hotline.Body
 	for i, text := range parts {
@@ -38,7 +40,7 @@ func (s *Session) PrepareNetworks(ctx context.Context, list []netip.Prefix, to [
 
 func (s *Session) prepareOwnList(ctx context.Context, k hotline.Kind, to []hotline.Party, bodies ...hotline.Body) (*Act, error) {
 	composer := s.Composer().compose(history.Material{})
-	var messages []*Message
+	var messages []*compose.Message
 	for _, body := range bodies {
 		messages = append(messages, composer.NewRoutinePrecedenceMessage(k, to, body))
 	}
@@ -108,7 +110,7 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hot
 func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Party) (*view.Sent, error) {
 	if !s.Self.Has(hotline.Liaison, hotline.Authority) {
 		// Only these roles may both read and sign lists of contacts and of networks.
-		return nil, Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")
+		return nil, fault.Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")
 	}
 	contacts, _, err := s.log.ContactsByParty(ctx)
 	if err != nil {
@@ -139,7 +141,7 @@ func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Par
 		both.Parts = append(both.Parts, a.Parts...)
 	}
 	if both.Parts == nil {
-		return nil, Say(hotline.CodeNotFound, "hotline contacts send and hotline networks send do so", "no-lists")
+		return nil, fault.Say(hotline.CodeNotFound, "hotline contacts send and hotline networks send do so", "no-lists")
 	}
 	return both.signUnseen(ctx)
 }

@@ -9,7 +9,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/sign"
@@ -142,13 +144,13 @@ func (s *Signer) release(ctx context.Context, p *Part, given Consent) (err error
 
 func (s *Signer) explainRefusedRelease(d *view.Draft, err error) error {
 	h := &d.Statement.Header
-	switch code := hotline.Code(Explain(err).Code); {
+	switch code := hotline.Code(fault.Explain(err).Code); {
 	case code == hotline.CodeConvention && h.ConventionVersion < s.Convention().Version:
 		id := d.Statement.ID.Short()
-		return Say(code, "hotline withdraw "+id+" removes it", "draft-before-amendment", "id", id)
+		return fault.Say(code, "hotline withdraw "+id+" removes it", "draft-before-amendment", "id", id)
 	case code == hotline.CodeCase && draft.IsList(d):
 		id := h.Re.Short()
-		return Say(code, "hotline release "+id+" releases both", "list-before-request", "id", id)
+		return fault.Say(code, "hotline release "+id+" releases both", "list-before-request", "id", id)
 	}
 	return err
 }
@@ -156,11 +158,11 @@ func (s *Signer) explainRefusedRelease(d *view.Draft, err error) error {
 // countersign checks a draft once more, and signs it with all its parts. It refuses a draft that
 // was withdrawn while this officer read it, but not one that has left without an answer.
 func (s *Signer) countersign(ctx context.Context, d *view.Draft, given Consent) (signed [][]byte, err error) {
-	n := NeedsToSign(&d.Statement.Header, d.Body)
+	n := needs.ToSign(&d.Statement.Header, d.Body)
 	n.Status, n.Recent = false, nil // only cautions read these
 	s.log.Expect(ctx, n)
 	_, err = s.log.FindDraft(ctx, d.Statement.ID.String())
-	if err != nil && Explain(err).Code != string(hotline.CodeDuplicate) {
+	if err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, err
 	}
 
@@ -207,7 +209,7 @@ func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.D
 	return r
 }
 
-func messageOfDraft(d *view.Draft) *Message {
+func messageOfDraft(d *view.Draft) *compose.Message {
 	h := &d.Whole().Header
-	return &Message{Kind: h.Kind, To: h.To, Notify: h.Notify, Case: h.Case, Re: h.Re, Body: d.Body}
+	return &compose.Message{Kind: h.Kind, To: h.To, Notify: h.Notify, Case: h.Case, Re: h.Re, Body: d.Body}
 }

@@ -78,7 +78,7 @@ func (s *Signer) DismissLost(id string) (dismissed hotline.ID, _ error) {
 
 // checkKept looks for receipts and losses when a session connects. Unless the command lists what
 // needs a person, it warns of a loss.
-func (s *Session) checkKept(ctx context.Context, n Needs) {
+func (s *Session) checkKept(ctx context.Context, n needs.Needs) {
 	lost, _ := s.Log().Lost(ctx) // the status says what could not be checked
 	if len(lost) > 0 && !n.Attention {
 		s.reportNonFatalError(fmt.Errorf("%s; hotline status says more", view.LostFinding(lost).Text))
@@ -120,13 +120,13 @@ func (x *resend) checkStillLost(ctx context.Context) error {
 		candidates = append(candidates, ours)
 		return true, err
 	})
-	if err := cmp.Or(err, CheckCurrent(ctx)); err != nil {
+	if err := cmp.Or(err, query.CheckCurrent(ctx)); err != nil {
 		return err
 	}
 
 	for _, other := range candidates {
 		if x.record.IsOutdatedBy(other) {
-			return Say(hotline.CodeDuplicate, "hotline retry "+st.ID.Short()+" --dismiss ends the alarm",
+			return fault.Say(hotline.CodeDuplicate, "hotline retry "+st.ID.Short()+" --dismiss ends the alarm",
 				"resent-already", "id", other.ID.Short())
 		}
 	}
@@ -142,7 +142,7 @@ func (x *resend) open(ctx context.Context) error {
 	}
 	x.bodies = x.record.OpenBodies(candidates...)
 	if e, ok := x.bodies.Of(x.record.Statement).(*hotline.Evidence); ok && e.File != nil && e.File.Sealed != nil {
-		return Say(hotline.CodeNeed, x.dismissHint(), "resend-file") // only the nodes had it
+		return fault.Say(hotline.CodeNeed, x.dismissHint(), "resend-file") // only the nodes had it
 	}
 
 	for _, raw := range x.record.Basis {
@@ -192,11 +192,11 @@ func (x *resend) checkReferences(ctx context.Context) error {
 	records, _ := x.log.Kept().List() // a damaged file must not hold up another statement
 	for _, r := range records {
 		if id := r.Statement.ID.Short(); comesFirst(r.Statement) {
-			return Say(hotline.CodeCase, "hotline status shows how far "+id+" has come", "resend-other-first", "id", id)
+			return fault.Say(hotline.CodeCase, "hotline status shows how far "+id+" has come", "resend-other-first", "id", id)
 		}
 	}
 	if rules := h.Kind.Rules(); rules.Case == hotline.Must || rules.Re == hotline.Must {
-		return Say(hotline.CodeCase, x.dismissHint(), "resend-no-case")
+		return fault.Say(hotline.CodeCase, x.dismissHint(), "resend-no-case")
 	}
 	x.leavesCase = true
 	return nil
@@ -256,7 +256,7 @@ func (x *resend) asSigned(ctx context.Context, c *Composer) (parts []*Part, err 
 			compose.SetCase(m, inCase)
 		}
 
-		var found *Check
+		var found *review.Check
 		if body != nil { // otherwise only the releaser can read it, once the nodes hold the draft
 			if found, err = c.check(ctx, m); err != nil {
 				return nil, err
@@ -312,16 +312,16 @@ func (x *resend) writeAnew(ctx context.Context, c *Composer, releaser string) (p
 }
 
 // messageAnew returns the message of a lost statement, if this officer can write it.
-func (x *resend) messageAnew(st *hotline.Statement, releaser string) (m *Message, err error) {
+func (x *resend) messageAnew(st *hotline.Statement, releaser string) (m *compose.Message, err error) {
 	h, body := &st.Header, x.bodies.Of(st)
 	rules, self := h.Kind.Rules(), x.log.Self
 	if body == nil {
-		return nil, Say(hotline.CodeUnreadable, x.dismissHint(), "resend-unreadable")
+		return nil, fault.Say(hotline.CodeUnreadable, x.dismissHint(), "resend-unreadable")
 	}
 	isReleaser := len(h.Authors) > 1 && releaser == "" && x.log.OfficerName(h.From, h.Authors[1]) == self.Name
 	wasAuthor := x.log.OfficerName(h.From, h.Authors[0]) == self.Name
 	if isReleaser || !wasAuthor && !self.Has(rules.Authors[0]...) {
-		return nil, Say(hotline.CodeRole, x.dismissHint(), "resend-by-author", "officer", x.log.OfficerName(h.From, h.Authors[0]))
+		return nil, fault.Say(hotline.CodeRole, x.dismissHint(), "resend-by-author", "officer", x.log.OfficerName(h.From, h.Authors[0]))
 	}
 
 	m = compose.Again(h, body, new(kept.FirstID(st)))
@@ -357,7 +357,7 @@ func (x *resend) findReleaser(h *hotline.Header, name string) (*hotline.Officer,
 		}
 	}
 	if !slices.Contains(able, name) {
-		return nil, fault.WithHint(SayWrong("releaser", "choose"), "hotline documents lists the names")
+		return nil, fault.WithHint(fault.SayWrong("releaser", "choose"), "hotline documents lists the names")
 	}
 	return x.log.Directory().OfficerByName(name), nil
 }

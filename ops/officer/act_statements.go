@@ -9,6 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/sign"
@@ -16,7 +18,7 @@ import (
 )
 
 // Prepare returns the act of signing a form. subjectID and the answers are as in [Composer.Fill].
-func (s *Session) Prepare(ctx context.Context, f *Form, subjectID string, answers Answers) (*Act, error) {
+func (s *Session) Prepare(ctx context.Context, f *form.Form, subjectID string, answers form.Answers) (*Act, error) {
 	m, err := s.Composer().Fill(ctx, f, subjectID, answers)
 	if err != nil {
 		return nil, err
@@ -26,7 +28,7 @@ func (s *Session) Prepare(ctx context.Context, f *Form, subjectID string, answer
 
 // PrepareMessages returns the act of signing messages in turn. It stops at the first that fails. An
 // attached file goes to our group at once, because the statement names its sealed form.
-func (s *Session) PrepareMessages(ctx context.Context, list ...*Message) (*Act, error) {
+func (s *Session) PrepareMessages(ctx context.Context, list ...*compose.Message) (*Act, error) {
 	a := s.newAct(newStatements{})
 	for _, m := range list {
 		if err := s.courier().SendFile(ctx, m); err != nil {
@@ -45,16 +47,16 @@ func (s *Session) PrepareMessages(ctx context.Context, list ...*Message) (*Act, 
 // ticket and status. The leader decides that, so it holds for concurrent calls and for different
 // officers. If the ticket is known, the result names the earlier detection, and has Place.Existing
 // set.
-func (s *Session) PrepareDetection(ctx context.Context, answers Answers, ticket string) (*Act, error) {
-	m, err := s.Composer().Fill(ctx, FormOf(hotline.KindDetection), "", answers)
+func (s *Session) PrepareDetection(ctx context.Context, answers form.Answers, ticket string) (*Act, error) {
+	m, err := s.Composer().Fill(ctx, form.Of(hotline.KindDetection), "", answers)
 	if err != nil {
 		return nil, err
 	}
 	if s.Profile().Offline() {
-		return nil, Wrong("key", "%s has no nodes, which would remember the key: leave it out", s.Party())
+		return nil, fault.Wrong("key", "%s has no nodes, which would remember the key: leave it out", s.Party())
 	}
 	if err := m.Body.(*hotline.Detection).SetTicket(strings.TrimSpace(ticket)); err != nil {
-		return nil, Wrong("key", "%s", Explain(err).Text)
+		return nil, fault.Wrong("key", "%s", fault.Explain(err).Text)
 	}
 
 	a, err := s.PrepareMessages(ctx, m)
@@ -98,7 +100,7 @@ func (s *Session) PrepareList(ctx context.Context, sample *hotline.Statement, ro
 
 // Deliver signs and sends a message that a program has made, and that no person reviews. So every
 // doubt stops it.
-func (s *Signer) Deliver(ctx context.Context, m *Message) (*view.Sent, error) {
+func (s *Signer) Deliver(ctx context.Context, m *compose.Message) (*view.Sent, error) {
 	a, err := s.session.PrepareMessages(ctx, m)
 	if err != nil {
 		return nil, err
@@ -184,7 +186,7 @@ func (x newStatements) send(ctx context.Context, by *sign.Signer, p *Part) (*vie
 }
 
 // reviewMessage reviews a message for its author.
-func (s *Composer) reviewMessage(ctx context.Context, p *view.Formatter, m *Message) (*SigningReview, error) {
+func (s *Composer) reviewMessage(ctx context.Context, p *view.Formatter, m *compose.Message) (*SigningReview, error) {
 	found, err := s.check(ctx, m)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -62,7 +66,7 @@ func offline(t *testing.T, joins hotline.Time) (a, d *hotlinetest.Party, homes [
 		sealing, err := d.Sealing.Encrypt(keys.PurposeSealing, []byte("only for tests"), keys.TestnetCost())
 		must(err)
 		must(keys.Write(filepath.Join(home, "sealing.key"), sealing))
-		must(os.WriteFile(filepath.Join(home, SettingsFile),
+		must(os.WriteFile(filepath.Join(home, profile.SettingsFile),
 			fmt.Appendf(nil, "party = 'XD'\nofficer = '%s'\nkey = 'officer.key'\nsealing = 'sealing.key'\n"+
 				"passphrase = 'file:../pass'\nsealing_passphrase = 'file:../pass'\narchive = '../archive'\nconvention = '%s'\n",
 				name, c.ID), 0o600))
@@ -163,14 +167,14 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 		*ack.Header.Re != st.ID || ack.Verify(d.Keys) != nil {
 		t.Errorf("the file holds %+v", ack.Header)
 	}
-	if _, err := liaison.Signer().Deliver(ctx, m); err == nil || Explain(err).Code != string(hotline.CodeNotOwed) {
+	if _, err := liaison.Signer().Deliver(ctx, m); err == nil || fault.Explain(err).Code != string(hotline.CodeNotOwed) {
 		t.Errorf("a second acknowledgement, which XA could not take: %v", err)
 	}
 	operator, releaser := openHome(t, homes[0]), openHome(t, homes[2])
 	if waiting, err := operator.Reader().Waiting(ctx); err != nil || len(waiting) != 0 {
 		t.Errorf("another officer of the machine still waits for %+v, %v", waiting, err)
 	}
-	text := &Message{Kind: hotline.KindInquiry, Status: hotline.Actual, Precedence: hotline.Flash, To: []hotline.Party{"XA"},
+	text := &compose.Message{Kind: hotline.KindInquiry, Status: hotline.Actual, Precedence: hotline.Flash, To: []hotline.Party{"XA"},
 		Cosigner: operator.Directory().OfficerByName(d.Name("R1")), Body: &hotline.Inquiry{Questions: []string{"Is this from you?"}}}
 	if sent, err := operator.Signer().Deliver(ctx, text); err != nil || sent.WaitsFor == nil {
 		t.Fatalf("the draft: %+v, %v", sent, err)
@@ -179,7 +183,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 		// the console fetches drafts only if the status counts some
 		t.Errorf("%+v, %v", v, err)
 	}
-	if _, err := operator.Signer().Deliver(ctx, text); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
+	if _, err := operator.Signer().Deliver(ctx, text); err == nil || fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		t.Errorf("the same draft a second time: %v", err)
 	}
 	drafts, err := releaser.Reader().Drafts(ctx)
@@ -195,7 +199,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	if again, err := releaser.PrepareRelease(&drafts[0]).signUnseen(ctx); err != nil || again.Statement.ID != sent.Statement.ID {
 		t.Errorf("the same release again, as after a lost answer: %+v, %v", again, err)
 	}
-	if _, err := releaser.Reader().Draft(ctx, sent.Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeDuplicate) {
+	if _, err := releaser.Reader().Draft(ctx, sent.Statement.ID.String()); err == nil || fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		t.Errorf("a released draft is looked for: %v", err)
 	}
 	if drafts, err := releaser.Reader().Drafts(ctx); err != nil || len(drafts) != 0 {
@@ -239,7 +243,7 @@ func TestPartyWithoutNodesWaitsUntilItJoins(t *testing.T) {
 		at += hotlinetest.Epoch
 		s.Now = func() time.Time { return time.UnixMilli(int64(at)) }
 		_, err := s.connection().SendSubmission(t.Context(), &desk.SubmitRequest{Statement: d.Text(at, "XA", "words").Raw})
-		if (err == nil) != (want == "") || err != nil && Explain(err).Code != string(want) {
+		if (err == nil) != (want == "") || err != nil && fault.Explain(err).Code != string(want) {
 			t.Errorf("at %d: %v, want the code %q", at, err, want)
 		}
 	}
@@ -260,10 +264,10 @@ func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
 	if err != nil || report.Ready || report.Findings[0].Code != "left" {
 		t.Errorf("%v: %v", report, err)
 	}
-	text := &Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
+	text := &compose.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 		To: []hotline.Party{"XA"}, Body: &hotline.Note{Text: "words"}}
 	_, err = openHome(t, homes[0]).PrepareMessages(t.Context(), text)
-	if err == nil || Explain(err).Code != string(hotline.CodeConvention) {
+	if err == nil || fault.Explain(err).Code != string(hotline.CodeConvention) {
 		t.Errorf("a new statement: %v", err)
 	}
 }
@@ -281,7 +285,7 @@ func wantAnswersLikeANode(t *testing.T, s *Session, alert *hotline.Statement) {
 	}
 
 	for kind, want := range map[hotline.Kind]int{hotline.KindAlert: 1, hotline.KindText: 0} {
-		if v, err := c.List(ctx, &Filter{Kinds: []hotline.Kind{kind}}, 10, 0); err != nil || len(v.Items) != want {
+		if v, err := c.List(ctx, &group.Filter{Kinds: []hotline.Kind{kind}}, 10, 0); err != nil || len(v.Items) != want {
 			t.Errorf("list of %s: %+v, %v", kind, v, err)
 		}
 	}

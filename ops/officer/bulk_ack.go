@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/agenda"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/review"
@@ -55,7 +56,7 @@ type contentGroup struct {
 
 // ack is the acknowledgement of one statement of a review.
 type ack struct {
-	message *Message
+	message *compose.Message
 	done    bool
 }
 
@@ -82,7 +83,7 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 	if err != nil {
 		return nil, err
 	}
-	none := Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
+	none := fault.Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
 	return s.prepareReview(ctx, waiting, ackNote, rarestFirst, none)
 }
 
@@ -120,7 +121,7 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 			slices.DeleteFunc(waiting.Rows, func(x desk.DutyRow) bool { return !inCase(&x.Duty) })...)
 	}
 	inLogOrder := func(a, b *contentGroup) int { return cmp.Compare(a.item.Index, b.item.Index) }
-	none := Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
+	none := fault.Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
 	r, err := s.prepareReview(ctx, all, ackNote, inLogOrder, none)
 	if err != nil {
 		return nil, err
@@ -151,7 +152,7 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 				return err
 			}
 			id := duties[i].Subject.Short()
-			causes[i] = Say(hotline.CodeUnreadable, "hotline show "+id+" says why", "not-in-review", "id", id)
+			causes[i] = fault.Say(hotline.CodeUnreadable, "hotline show "+id+" says why", "not-in-review", "id", id)
 			return nil
 		})
 	}
@@ -323,7 +324,7 @@ func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Con
 		}
 		composer.sealer.Heads[p] = head
 	}
-	send := func(m *Message) error {
+	send := func(m *compose.Message) error {
 		u, err := composer.Seal(ctx, m)
 		if err != nil {
 			return err
@@ -378,7 +379,7 @@ func (s *Profile) DescribeBulkAck(p view.Formatter, r *BulkAck) *view.ReviewText
 		text.LeftOut = append(text.LeftOut, p.Say("review-later", "count", strconv.FormatUint(r.later, 10)))
 	}
 	for _, err := range r.causes {
-		what, next, _ := Explain(err).In(p.Book)
+		what, next, _ := fault.Explain(err).In(p.Book)
 		text.LeftOut = append(text.LeftOut, what+". "+next)
 	}
 	return text

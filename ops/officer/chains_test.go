@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/long"
 )
 
@@ -57,14 +58,14 @@ func TestCopierCannotUnblockOurValue(t *testing.T) {
 	c := &chain{parties: newParties(t)}
 	const source = "203.0.113.100"
 	xa, xb, text := c.desks["XA"], c.desks["XB"], []string{"Words."}
-	c.must(c.sendForm(xa, hotline.KindInquiry, "", Answers{"to": {"XB"}, "question": text, "request": {"stop"},
+	c.must(c.sendForm(xa, hotline.KindInquiry, "", form.Answers{"to": {"XB"}, "question": text, "request": {"stop"},
 		"observation": {"2026-01-01 00:10:07 TCP " + source + ":4444 -> 198.51.100.1:443"}}))
 	inquiry := c.last(hotline.KindInquiry)
-	c.must(c.warn(xb, inquiry.ID.String(), Answers{"to": {"XA"}, "text": text}))
+	c.must(c.warn(xb, inquiry.ID.String(), form.Answers{"to": {"XA"}, "text": text}))
 	alert := c.last(hotline.KindAlert)
-	c.must(c.sendForm(xa, hotline.KindInquiry, alert.ID.String(), Answers{"to": {"XB"}, "question": text, "request": {"stop"}}))
+	c.must(c.sendForm(xa, hotline.KindInquiry, alert.ID.String(), form.Answers{"to": {"XB"}, "question": text, "request": {"stop"}}))
 	for _, x := range []loggedStatement{alert, inquiry} {
-		c.must(c.sendForm(c.desks[x.Header.From], hotline.KindRetract, x.ID.String(), Answers{"reason": {"mistaken"}, "text": text}))
+		c.must(c.sendForm(c.desks[x.Header.From], hotline.KindRetract, x.ID.String(), form.Answers{"reason": {"mistaken"}, "text": text}))
 		if blocked := c.blocked("XA", *alert.InCase()); strings.Contains(blocked, source) != (x.ID == alert.ID) {
 			t.Errorf("after the retraction of the %s, XA blocks %q", x.Header.Kind, blocked)
 		}
@@ -80,15 +81,15 @@ func TestForwardedTargetStaysTheVictims(t *testing.T) {
 	row := func(source, target string) string {
 		return "2026-01-01 00:10:07 TCP " + net.JoinHostPort(source, "4444") + " -> " + net.JoinHostPort(target, "443")
 	}
-	w.must(w.sendForm(w.desks["XA"], hotline.KindInquiry, "", Answers{"to": {"XB"}, "question": text, "request": {"stop"},
+	w.must(w.sendForm(w.desks["XA"], hotline.KindInquiry, "", form.Answers{"to": {"XB"}, "question": text, "request": {"stop"},
 		"pass-on": {"yes"}, "observation": {row("203.0.113.100", listed), row("2001:db8:b::100", unlisted)}}))
 	w.must(w.sendForm(w.desks["XB"], hotline.KindInquiry, "",
-		Answers{"onward": {w.last(hotline.KindInquiry).ID.String()}, "to": {"XC"}}))
+		form.Answers{"onward": {w.last(hotline.KindInquiry).ID.String()}, "to": {"XC"}}))
 	if forwarded := w.last(hotline.KindInquiry); !forwarded.holds(listed) || !forwarded.holds(unlisted) {
 		t.Fatal("XB has not forwarded the targets")
 	}
 	warn := func(target string) error { // its host name makes the desk compare it with other cases
-		return w.warn(w.desks["XC"], "", Answers{"to": {"XA"}, "text": text,
+		return w.warn(w.desks["XC"], "", form.Answers{"to": {"XA"}, "text": text,
 			"observation": {row("192.0.2.100", listed)}, "indicator": {"host.example.org", "beacon from " + target}})
 	}
 	if err := warn(unlisted); err == nil {
@@ -142,8 +143,8 @@ func (c *chain) newValue(owner hotline.Party, format string, blocks bool) string
 }
 
 // evidence returns what a party has seen of an attack, in the spellings that officers use.
-func (c *chain) evidence(by, origin, victim hotline.Party) Answers {
-	a := Answers{"tlp": {pick(c, "RED", "RED", "AMBER+STRICT", "AMBER")}}
+func (c *chain) evidence(by, origin, victim hotline.Party) form.Answers {
+	a := form.Answers{"tlp": {pick(c, "RED", "RED", "AMBER+STRICT", "AMBER")}}
 	for range 1 + c.dice.IntN(2) {
 		a["observation"] = append(a["observation"], fmt.Sprintf("2026-01-01 00:10:07 TCP %s:4444 -> %s:443",
 			c.newValue(by, territories[origin]+"%d", true), territories[victim]+"1"))
@@ -223,32 +224,32 @@ func (c *chain) play() (name string, by hotline.Party, origin *hotline.CaseID, e
 	switch n {
 	case 2, 10:
 		return "ask to stop", to, nil, c.sendForm(theirs, hotline.KindInquiry, id,
-			Answers{"to": {string(from)}, "request": {"stop"}, "question": text})
+			form.Answers{"to": {string(from)}, "request": {"stop"}, "question": text})
 	case 3:
 		return "pass on", to, x.InCase(), c.sendForm(theirs, hotline.KindInquiry, "",
-			Answers{"onward": {id}, "to": hotline.Strings(othersThan(from, to))})
+			form.Answers{"onward": {id}, "to": hotline.Strings(othersThan(from, to))})
 	case 4:
 		wrong := slices.DeleteFunc(slices.Clone(c.values), func(v *value) bool { return !v.in(x) || !strings.Contains(v.text, ".") })
 		if len(wrong) == 0 {
 			return "", "", nil, nil
 		}
-		return "correct", from, nil, c.sendForm(ours, hotline.KindSupplement, id, Answers{"wrong": {pick(c, wrong...).text}, "text": text})
+		return "correct", from, nil, c.sendForm(ours, hotline.KindSupplement, id, form.Answers{"wrong": {pick(c, wrong...).text}, "text": text})
 	case 5, 7:
 		readers := pick(c, othersThan(to), othersThan(from, to), []hotline.Party{from})
-		return "warn of a request", to, x.InCase(), c.warn(theirs, id, Answers{"to": hotline.Strings(readers), "text": text})
+		return "warn of a request", to, x.InCase(), c.warn(theirs, id, form.Answers{"to": hotline.Strings(readers), "text": text})
 	case 6:
 		by = pick(c, from, to)
 		return "admit", by, nil, c.sendForm(c.desks[by], hotline.KindAdmission, id,
-			Answers{"adviser": {adviser}, "text": text, "withhold": {pick(c, "nothing", "nothing", "observations")}})
+			form.Answers{"adviser": {adviser}, "text": text, "withhold": {pick(c, "nothing", "nothing", "observations")}})
 	case 8:
 		return "give evidence", from, nil, c.sendForm(ours, hotline.KindEvidence, id,
-			Answers{"to": {string(pick(c, othersThan(from)...))}, "text": text, "obtained": {"sensors"}})
+			form.Answers{"to": {string(pick(c, othersThan(from)...))}, "text": text, "obtained": {"sensors"}})
 	}
 	if len(x.Header.Requests) > 0 && c.dice.IntN(2) == 0 {
 		return "say that it continues", from, nil, c.sendForm(ours, hotline.KindInformation, id,
-			Answers{"to": {string(to)}, "traffic": {"continues"}})
+			form.Answers{"to": {string(to)}, "traffic": {"continues"}})
 	}
-	return "correct", from, nil, c.sendForm(ours, hotline.KindRetract, id, Answers{"reason": {"mistaken"}, "text": text})
+	return "correct", from, nil, c.sendForm(ours, hotline.KindRetract, id, form.Answers{"reason": {"mistaken"}, "text": text})
 }
 
 // open begins a case with a warning or an inquiry.

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
@@ -55,7 +56,7 @@ func (s *Composer) guide(from history.Material) *guide.Asker {
 // Fill makes the message of a form. subjectID names the statement, case or hit that the form is
 // about. A question without an answer gets the form's proposal. The message may be of another kind:
 // see [guide.Asker.InsteadOf].
-func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, given Answers) (*Message, error) {
+func (s *Composer) Fill(ctx context.Context, f *form.Form, subjectID string, given form.Answers) (*compose.Message, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	a, err := s.complete(ctx, f, subjectID, given)
@@ -97,7 +98,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, given An
 }
 
 // complete returns the answers with the defaults of package guide.
-func (s *Composer) complete(ctx context.Context, f *Form, subjectID string, given Answers) (Answers, error) {
+func (s *Composer) complete(ctx context.Context, f *form.Form, subjectID string, given form.Answers) (form.Answers, error) {
 	if err := form.CheckSuiteAllowsRequests(s.Convention(), f, given); err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (s *Composer) complete(ctx context.Context, f *Form, subjectID string, give
 
 // addressWord adds to a victim's word on the traffic whom it goes to, and what it is about. It
 // returns the subject that is left for the form. Other answers stay as they are.
-func (s *Composer) addressWord(ctx context.Context, f *Form, subjectID string, a Answers) (string, Answers, error) {
+func (s *Composer) addressWord(ctx context.Context, f *form.Form, subjectID string, a form.Answers) (string, form.Answers, error) {
 	about := cmp.Or(subjectID, a.Text(schema.Re))
 	if a.Text(schema.Traffic) == "" || about == "" {
 		return subjectID, a, nil
@@ -139,13 +140,13 @@ func (s *Composer) addressWord(ctx context.Context, f *Form, subjectID string, a
 }
 
 // checkMayAskAbout refuses a second inquiry about a hit, and one that could go to several parties.
-func (s *Composer) checkMayAskAbout(ctx context.Context, h *hotline.Hit, a Answers) error {
+func (s *Composer) checkMayAskAbout(ctx context.Context, h *hotline.Hit, a form.Answers) error {
 	if d := s.query.FindDraftInquiries(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
 		id := d.Statement.ID.Short()
-		return Say(hotline.CodeDuplicate, "hotline withdraw "+id+" takes the question back", "asked-already", "id", id)
+		return fault.Say(hotline.CodeDuplicate, "hotline withdraw "+id+" takes the question back", "asked-already", "id", id)
 	}
 	if from := h.SeenFrom(); len(from) > 1 && a.Text(schema.To) == "" {
-		return SayWrong(schema.To, "claimed", "parties", view.JoinParties(from))
+		return fault.SayWrong(schema.To, "claimed", "parties", view.JoinParties(from))
 	}
 	return nil
 }
@@ -153,7 +154,7 @@ func (s *Composer) checkMayAskAbout(ctx context.Context, h *hotline.Hit, a Answe
 // joinEarlierRequest puts a request that was made from a third state's report into the case in
 // which we already ask its addressee to stop one of the sources. In a second case, the answer to
 // the first request would stay on the lists of both states, and in the audit. report may be nil.
-func (s *Composer) joinEarlierRequest(ctx context.Context, m *Message, report *history.Entry) {
+func (s *Composer) joinEarlierRequest(ctx context.Context, m *compose.Message, report *history.Entry) {
 	followsReport := report != nil && report.Kind == hotline.KindThirdPartyReport
 	opensCase := m.Case == nil && m.Re == nil && len(m.To) == 1
 	if followsReport && opensCase && slices.Contains(m.Requests, hotline.RequestStop) {
@@ -163,8 +164,8 @@ func (s *Composer) joinEarlierRequest(ctx context.Context, m *Message, report *h
 
 // RolesOfCase returns the answers to a form of kind k about subjectID, with the attackers that the
 // case already knows. A form that shows them adds the answer [schema.RolesShown].
-func (s *Composer) RolesOfCase(ctx context.Context, k hotline.Kind, subjectID string, a Answers) (Answers, error) {
-	from, err := s.query.ForQuestions(ctx, FormOf(hotline.KindSupplement), form.References{Subject: subjectID})
+func (s *Composer) RolesOfCase(ctx context.Context, k hotline.Kind, subjectID string, a form.Answers) (form.Answers, error) {
+	from, err := s.query.ForQuestions(ctx, form.Of(hotline.KindSupplement), form.References{Subject: subjectID})
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +174,7 @@ func (s *Composer) RolesOfCase(ctx context.Context, k hotline.Kind, subjectID st
 }
 
 // addOwnersForRoles fetches the lists of networks if they decide the roles in a further row.
-func (s *Composer) addOwnersForRoles(ctx context.Context, from *history.Material, k hotline.Kind, a Answers) {
+func (s *Composer) addOwnersForRoles(ctx context.Context, from *history.Material, k hotline.Kind, a form.Answers) {
 	if from.Owners == nil && s.guide(*from).RowsToBlamed(k, a) != nil {
 		from.Owners, from.OwnersErr = s.query.ReadAddressOwners(ctx)
 	}
@@ -182,7 +183,7 @@ func (s *Composer) addOwnersForRoles(ctx context.Context, from *history.Material
 // check compares a message with what we know; the review shows the result. It takes out the copies
 // of values that their owner's label keeps from a reader, and narrows a default label to that of
 // the strictest value in the message.
-func (s *Composer) check(ctx context.Context, m *Message) (*Check, error) {
+func (s *Composer) check(ctx context.Context, m *compose.Message) (*review.Check, error) {
 	if !compose.NeedsCheck(m) {
 		return nil, nil
 	}
@@ -202,7 +203,7 @@ func (s *Composer) check(ctx context.Context, m *Message) (*Check, error) {
 
 // survey is the second query, for the check. What it fetches depends on the addresses that the
 // finished message names, and stays with the message. d is its draft, or nil.
-func (s *Composer) survey(ctx context.Context, m *Message, d *view.Draft) error {
+func (s *Composer) survey(ctx context.Context, m *compose.Message, d *view.Draft) error {
 	if compose.KnownOf(m) == nil {
 		c, err := s.query.CaseOf(ctx, m.Case, m.Hit)
 		if err != nil {
@@ -245,7 +246,7 @@ func (s *Composer) survey(ctx context.Context, m *Message, d *view.Draft) error 
 // checkDraft is check for the officer who releases a draft, whose message is m. For a draft that is
 // out of date it returns an error, and a Check that says so. It also reports whether the draft is
 // one that a correction can overtake.
-func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (found *Check, ordered bool, err error) {
+func (s *Composer) checkDraft(ctx context.Context, m *compose.Message, d *view.Draft) (found *review.Check, ordered bool, err error) {
 	h := &d.Statement.Header
 	if !compose.NeedsCheck(m) {
 		return nil, false, nil
@@ -258,7 +259,7 @@ func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (f
 	if ordered = h.Case != nil && from.Case.MayOutdate(h.Kind, m.To); ordered {
 		drafts, err = s.query.Drafts(ctx)
 	}
-	if err == nil && len(CorrectionParts(d)) > 0 {
+	if err == nil && len(draft.CorrectionParts(d)) > 0 {
 		query.AddLists(ctx, s.query.Log, from.Case)
 		from.Linked, err = s.query.LinkedHistories(ctx, from.Case)
 	}
@@ -271,7 +272,7 @@ func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (f
 // Seal builds the unsigned statement for a message, and encrypts its body to our party, the
 // addressees and the parties to notify. If an earlier attempt was interrupted, the result addresses
 // only the parties that it did not reach. Every statement passes its check here.
-func (s *Composer) Seal(ctx context.Context, m *Message) (*Unsigned, error) {
+func (s *Composer) Seal(ctx context.Context, m *compose.Message) (*sign.Unsigned, error) {
 	found, err := s.check(ctx, m)
 	if err != nil {
 		return nil, err
@@ -282,7 +283,7 @@ func (s *Composer) Seal(ctx context.Context, m *Message) (*Unsigned, error) {
 // Guide returns the questions of a form, with defaults taken from its subject. subjectID names a
 // statement, case or hit, or is "". For a form that needs no subject, subjectID names the statement
 // to reply to. The answers given so far narrow the choices of other questions.
-func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers Answers) (*Guide, error) {
+func (s *Composer) Guide(ctx context.Context, f *form.Form, subjectID string, answers form.Answers) (*guide.Guide, error) {
 	from, err := s.query.ForQuestions(ctx, f, form.ReferencesOf(subjectID, answers))
 	if err != nil {
 		return nil, err
@@ -291,17 +292,17 @@ func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers
 }
 
 // Choices is like Guide, but reads no statement from the log.
-func (s *Composer) Choices(f *Form, a Answers) []Question {
+func (s *Composer) Choices(f *form.Form, a form.Answers) []guide.Question {
 	return s.guide(history.Material{}).Choices(f, a)
 }
 
 // CheckChoices refuses a given answer that is none of the choices of its question.
-func (s *Composer) CheckChoices(f *Form, a Answers) error {
+func (s *Composer) CheckChoices(f *form.Form, a form.Answers) error {
 	return s.guide(history.Material{}).CheckChoices(f, a)
 }
 
 // Acknowledge builds the acknowledgement of a received statement.
-func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*Message, error) {
+func (s *Composer) Acknowledge(v *desk.ShowView, st *hotline.Statement, note *hotline.Note) (*compose.Message, error) {
 	return s.compose(history.Material{}).Acknowledge(v, st, note)
 }
 
@@ -315,7 +316,7 @@ func (s *Composer) WithFallbackHit(h *hotline.Hit) *Composer {
 
 // Share returns the message that sends our weekly situation picture to other parties. to may be
 // Everybody.
-func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
+func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *compose.Message {
 	return s.compose(history.Material{}).NewRoutinePrecedenceMessage(hotline.KindPicture, to, p)
 }
 
@@ -324,7 +325,7 @@ type PastedRows = reading.Result
 
 // ReadObservations returns the rows in the answers to a form of this kind, for a desk to show.
 // Unlike Fill, it also returns rows that could be read in two ways.
-func (s *Composer) ReadObservations(k hotline.Kind, a Answers) (*PastedRows, error) {
+func (s *Composer) ReadObservations(k hotline.Kind, a form.Answers) (*PastedRows, error) {
 	return s.guide(history.Material{}).ReadRows(k, a)
 }
 
@@ -333,11 +334,11 @@ type Attack = guide.Attack
 
 // ReadAttack reads the pasted text in the answers to a form of kind k, and the hit if subjectID
 // names one. k is zero while the officer has not chosen an act.
-func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID string, a Answers) (*Attack, error) {
+func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID string, a form.Answers) (*Attack, error) {
 	var from history.Material
 	if subjectID != "" && (k == 0 || k == hotline.KindDetection || k == hotline.KindInquiry) {
 		var err error
-		from, err = s.query.ForQuestions(ctx, FormOf(cmp.Or(k, hotline.KindDetection)), form.ReferencesOf(subjectID, a))
+		from, err = s.query.ForQuestions(ctx, form.Of(cmp.Or(k, hotline.KindDetection)), form.ReferencesOf(subjectID, a))
 		if err != nil {
 			return nil, err
 		}
@@ -356,8 +357,8 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 // SettleObservations asks about each pasted row that could be read in two ways, and adds the
 // decisions to the answers. For a first report with indicators it also offers the text's links. ask
 // returns one of the choices, or any text if there are none.
-func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answers,
-	ask func(question string, choices []Choice) (string, error)) error {
+func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a form.Answers,
+	ask func(question string, choices []form.Choice) (string, error)) error {
 	for i := range a[schema.Observation] {
 		d := settle.Dialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a),
 			Memory: reading.Memory(s.Settings.Home), Ask: ask}
@@ -385,8 +386,8 @@ func Typed(formInput string) string {
 }
 
 // GuideToWord is Guide for a victim's word on the traffic, about any statement of the attack.
-func (s *Composer) GuideToWord(ctx context.Context, subjectID string, answers Answers) (*Guide, error) {
-	f := FormOf(hotline.KindInformation)
+func (s *Composer) GuideToWord(ctx context.Context, subjectID string, answers form.Answers) (*guide.Guide, error) {
+	f := form.Of(hotline.KindInformation)
 	subjectID, answers, err := s.addressWord(ctx, f, subjectID, answers)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -32,14 +36,14 @@ func twoConventions(t *testing.T) (w *parties, here *partyDesk, nuclear *Session
 		d.Documents, d.log = docs, nil
 	}
 	texts, id := splitNetworkList([]netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")})
-	w.must(w.send(xb, &Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine,
+	w.must(w.send(xb, &compose.Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine,
 		To: []hotline.Party{"XA"}, Body: &hotline.Networks{List: id, Part: 1, Parts: 1, Networks: texts[0]}}))
 
 	nuclear.Settings.Home = filepath.Join(here.Settings.Home, "nuclear")
-	for i, s := range []*Settings{here.Settings, nuclear.Settings} {
+	for i, s := range []*profile.Settings{here.Settings, nuclear.Settings} {
 		s.Pin = hotline.ID{byte(i + 1)}
 		w.must(os.MkdirAll(s.Home, 0o700))
-		w.must(os.WriteFile(filepath.Join(s.Home, SettingsFile), fmt.Appendf(nil, "party = 'XA'\nconvention = '%s'\n", s.Pin), 0o600))
+		w.must(os.WriteFile(filepath.Join(s.Home, profile.SettingsFile), fmt.Appendf(nil, "party = 'XA'\nconvention = '%s'\n", s.Pin), 0o600))
 	}
 	return w, here, nuclear
 }
@@ -57,8 +61,8 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 	const ofXB, ofXC = "TCP 198.51.100.23:50731 -> 203.0.113.88:22", "TCP 198.51.100.23:50731 -> 192.0.2.88:22"
 	w, d, nuclear := twoConventions(t)
 	p := &view.Formatter{Book: codebook.Open(codebook.English)}
-	answers := func(rows ...string) Answers {
-		return Answers{"observation": rows, "precedence": {"FLASH"}, "answer": {"yes", "yes", "yes", "yes"},
+	answers := func(rows ...string) form.Answers {
+		return form.Answers{"observation": rows, "precedence": {"FLASH"}, "answer": {"yes", "yes", "yes", "yes"},
 			"releaser": {d.keys.Name("R1")}, "incident": {"scanner"}, "state": {"ongoing"}}
 	}
 	expect := func(r *SigningReview, code review.Code, words ...string) {
@@ -69,7 +73,7 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 			t.Errorf("no caution %s with %q in %+v", code, words, r.Cautions)
 		}
 	}
-	reviewOf := func(a Answers) *SigningReview {
+	reviewOf := func(a form.Answers) *SigningReview {
 		t.Helper()
 		plan, err := w.plan(d, "", a)
 		w.must(err)
@@ -91,18 +95,18 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 	a = answers(ofXC)
 	a["to"] = []string{"XB"}
 	expect(reviewOf(a), review.Misdirected, named...)
-	m, err := w.fill(d, hotline.KindInquiry, "", Answers{"to": {"XB"}, "request": {"stop"}, "question": {"Stop it."},
+	m, err := w.fill(d, hotline.KindInquiry, "", form.Answers{"to": {"XB"}, "request": {"stop"}, "question": {"Stop it."},
 		"observation": {"TCP 192.0.2.88:50731 -> 198.51.100.23:22"}})
 	w.must(err)
 	r, err := d.Composer().reviewMessage(t.Context(), p, m)
 	w.must(err)
 	expect(r, review.ForeignAddress, named...)
 
-	proposes := func(plans func(context.Context, string, Answers) (*Warning, error), a Answers, field string) bool {
+	proposes := func(plans func(context.Context, string, form.Answers) (*Warning, error), a form.Answers, field string) bool {
 		plan, _ := plans(t.Context(), "", a) // the questions are there despite a refusal
-		return slices.ContainsFunc(plan.Questions, func(q Question) bool { return q.Name == field && len(q.Usual) > 0 })
+		return slices.ContainsFunc(plan.Questions, func(q guide.Question) bool { return q.Name == field && len(q.Usual) > 0 })
 	}
-	for field, a := range map[string]Answers{"to": answers(ofXC), "target": a} {
+	for field, a := range map[string]form.Answers{"to": answers(ofXC), "target": a} {
 		if proposes(d.Composer().PlanWarning, a, field) || proposes(d.Composer().PlanWarningToAsk, a, field) {
 			t.Errorf("%s: the victim in another convention is a default", field)
 		}

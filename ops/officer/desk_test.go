@@ -16,11 +16,14 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -92,9 +95,9 @@ func (l *deskLog) warnXB(at hotline.Time) (detection, alert *hotline.Statement) 
 }
 
 // fill fills a form, and ends the test if that fails.
-func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a Answers) *Message {
+func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a form.Answers) *compose.Message {
 	t.Helper()
-	m, err := l.Composer().Fill(t.Context(), FormOf(k), about, a)
+	m, err := l.Composer().Fill(t.Context(), form.Of(k), about, a)
 	if err != nil {
 		t.Fatalf("%s %v: %v", k, a, err)
 	}
@@ -102,7 +105,7 @@ func (l *deskLog) fill(t *testing.T, k hotline.Kind, about string, a Answers) *M
 }
 
 // log signs and logs a message.
-func (l *deskLog) log(t *testing.T, m *Message) *hotline.Statement {
+func (l *deskLog) log(t *testing.T, m *compose.Message) *hotline.Statement {
 	t.Helper()
 	u, err := l.Composer().Seal(t.Context(), m)
 	if err != nil {
@@ -203,8 +206,8 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 
 // Promise: the sheet of an assessment that takes several statements names the parties of all.
 func TestWholeAssessmentNamesEveryParty(t *testing.T) {
-	u := &Unsigned{Header: hotline.Header{Notify: toXB},
-		Further: []*Unsigned{{Header: hotline.Header{Notify: []hotline.Party{"XC"}}}}}
+	u := &sign.Unsigned{Header: hotline.Header{Notify: toXB},
+		Further: []*sign.Unsigned{{Header: hotline.Header{Notify: []hotline.Party{"XC"}}}}}
 	if got := view.JoinParties(u.Whole().Header.Notify); got != "XB,XC" {
 		t.Errorf("the sheet names %s", got)
 	}
@@ -230,8 +233,8 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 		"until": {later, view.Clock(l.Time() + 180_000)}, "closes": {soon, later}, "wanted": {"", soon},
 		"nature": {"attack", "accident"}, "category": {"other", "cybercrime"}, "relation": {"origin", "transit"},
 		"proposed": {"", soon}, "verdict": {"notifiable", "below-threshold"}}
-	for i := range Forms {
-		f := &Forms[i]
+	for i := range form.Forms {
+		f := &form.Forms[i]
 		if f.Kind == hotline.KindAdmission {
 			continue // this convention has no adviser: see TestAdviserReadsOneCase in testnet
 		}
@@ -240,7 +243,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 		}
 		about := map[string]string{"CASE": detection.ID.String(), "ALERT": alert.ID.String(), "ADMISSION": alert.ID.String(),
 			"STATEMENT": alert.ID.String(), "REQUEST": question.ID.String(), "QUESTION": question.ID.String()}[f.About]
-		least, other := Answers{}, Answers{}
+		least, other := form.Answers{}, form.Answers{}
 		for _, q := range l.Composer().Choices(f, nil) {
 			v, ok := values[q.Name]
 			if n := len(q.Choices); !ok && n > 0 {
@@ -276,9 +279,9 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 // Promise: indicators need no coded fact but the state, and the state is never made up.
 func TestFactsNeedAState(t *testing.T) {
 	l := newDeskLog(t)
-	given := Answers{"to": {"XB"}, "text": {"Block it."}, "indicator": {"bad.example.org"}}
-	var wrong *Failure
-	_, err := l.Composer().Fill(t.Context(), FormOf(hotline.KindInformation), "", given)
+	given := form.Answers{"to": {"XB"}, "text": {"Block it."}, "indicator": {"bad.example.org"}}
+	var wrong *fault.Failure
+	_, err := l.Composer().Fill(t.Context(), form.Of(hotline.KindInformation), "", given)
 	if !errors.As(err, &wrong) || wrong.Field != "state" {
 		t.Errorf("without a state: %v", err)
 	}
@@ -295,33 +298,33 @@ func TestReportsAssumeNothing(t *testing.T) {
 	l := newDeskLog(t)
 	_, alert := l.warnXB(hotlinetest.Epoch)
 	about, past := alert.ID.String(), []string{view.Clock(hotlinetest.Epoch)}
-	with := func(a Answers) Answers {
+	with := func(a form.Answers) form.Answers {
 		a["text"], a["releaser"] = []string{"News."}, []string{"XA-R1"}
 		return a
 	}
-	for _, a := range []Answers{{}, {"state": {"ongoing"}, "ended": past}} {
-		var wrong *Failure
-		_, err := l.Composer().Fill(t.Context(), FormOf(hotline.KindFinal), about, with(a))
+	for _, a := range []form.Answers{{}, {"state": {"ongoing"}, "ended": past}} {
+		var wrong *fault.Failure
+		_, err := l.Composer().Fill(t.Context(), form.Of(hotline.KindFinal), about, with(a))
 		if !errors.As(err, &wrong) || wrong.Field != "state" {
 			t.Errorf("%v: %v", a, err)
 		}
 	}
-	g, err := l.Composer().Guide(t.Context(), FormOf(hotline.KindFinal), about, nil)
+	g, err := l.Composer().Guide(t.Context(), form.Of(hotline.KindFinal), about, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if q := g.Questions[slices.IndexFunc(g.Questions, func(q Question) bool { return q.Name == "state" })]; !q.Must || q.Usual != nil {
+	if q := g.Questions[slices.IndexFunc(g.Questions, func(q guide.Question) bool { return q.Name == "state" })]; !q.Must || q.Usual != nil {
 		t.Errorf("the form proposes %v, needed: %v", q.Usual, q.Must)
 	}
-	for want, a := range map[uint8]Answers{ongoing: {"state": {"ongoing"}}, ended: {"ended": past}} {
+	for want, a := range map[uint8]form.Answers{ongoing: {"state": {"ongoing"}}, ended: {"ended": past}} {
 		if got := view.FactsOf(l.fill(t, hotline.KindFinal, about, with(a)).Body).State; got != want {
 			t.Errorf("%v: state %d", a, got)
 		}
 	}
-	l.log(t, l.fill(t, hotline.KindSupplement, about, with(Answers{"actor": {"non-state"}})))
-	progress := l.log(t, l.fill(t, hotline.KindProgress, about, with(Answers{"state": {"contained"}})))
+	l.log(t, l.fill(t, hotline.KindSupplement, about, with(form.Answers{"actor": {"non-state"}})))
+	progress := l.log(t, l.fill(t, hotline.KindProgress, about, with(form.Answers{"state": {"contained"}})))
 	for _, named := range []*hotline.Statement{alert, progress} {
-		got := view.FactsOf(l.fill(t, hotline.KindFinal, named.ID.String(), with(Answers{})).Body)
+		got := view.FactsOf(l.fill(t, hotline.KindFinal, named.ID.String(), with(form.Answers{})).Body)
 		if got.State != 2 || got.Actor != 2 {
 			t.Errorf("final report about the %s: %+v", named.Header.Kind, got)
 		}
@@ -336,13 +339,13 @@ func TestAnswersToOtherPartiesAssumeNothing(t *testing.T) {
 	label := func(x hotline.TLP) hotlinetest.Option { return func(h *hotline.Header) { h.TLP = x } }
 	alert := l.add(l.xb.Alert(at, l.xb.Detection(at), []hotline.Party{"XA"}, label(hotline.TLPClear)))
 	m := l.fill(t, hotline.KindEvidence, alert.ID.String(),
-		Answers{"text": {"Not ours."}, "obtained": {"sensors"}, "state": {"ended"}, "releaser": {"XA-R1"}})
+		form.Answers{"text": {"Not ours."}, "obtained": {"sensors"}, "state": {"ended"}, "releaser": {"XA-R1"}})
 	if got := view.FactsOf(m.Body); got.Nature != 3 || m.TLP != hotline.TLPAmber {
 		t.Errorf("%s, %+v", m.TLP, got)
 	}
 	h := l.xb.Header(hotline.KindInquiry, at, hotlinetest.To("XA"), hotlinetest.Status(hotline.Exercise), label(hotline.TLPRed))
 	inquiry := l.add(l.xb.By(h, &hotline.Inquiry{Questions: []string{"Yours?"}, Networks: []string{"198.51.100.7/32"}}, "O1"))
-	if m = l.fill(t, hotline.KindDetection, inquiry.ID.String(), Answers{}); m.Status != hotline.Exercise || m.TLP != hotline.TLPRed {
+	if m = l.fill(t, hotline.KindDetection, inquiry.ID.String(), form.Answers{}); m.Status != hotline.Exercise || m.TLP != hotline.TLPRed {
 		t.Errorf("the detection is %s, %s", m.Status, m.TLP)
 	}
 }
@@ -358,8 +361,8 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 	}
 	l.hits = []hotline.Hit{h}
 	m := l.fill(t, hotline.KindInquiry, h.Key,
-		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": plan.HostPrefixes(h.From), "releaser": {"XA-R1"}})
-	proposed := Answers{}
+		form.Answers{"to": {"XB"}, "question": {"Yours?"}, "network": plan.HostPrefixes(h.From), "releaser": {"XA-R1"}})
+	proposed := form.Answers{}
 	guide.AddHitDefaults(proposed, &h)
 	for _, text := range []string{view.TextOf(m.Body), proposed.Text("note")} {
 		if !strings.Contains(text, "it holds 16 of 20") {
@@ -383,12 +386,12 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 	_, fresh := l.warnXB(at)
 	_, wrong := l.warnXB(at + 1)
 	l.log(t, l.fill(t, hotline.KindRetract, wrong.ID.String(),
-		Answers{"text": {"Sorry."}, "reason": {"mistaken"}, "releaser": {"XA-R1"}}))
+		form.Answers{"text": {"Sorry."}, "reason": {"mistaken"}, "releaser": {"XA-R1"}}))
 	for range 3 * hotline.MaxDeskInbox {
 		l.list = append(l.list, &desk.ShowView{Item: desk.InboxItem{Index: uint64(len(l.list) + 1), Time: at + 1,
 			Kind: hotline.KindLineTest}})
 	}
-	subjects, err := l.Reader().Subjects(t.Context(), FormOf(hotline.KindSupplement))
+	subjects, err := l.Reader().Subjects(t.Context(), form.Of(hotline.KindSupplement))
 	var got []hotline.ID
 	for _, x := range subjects {
 		got = append(got, x.ID)
@@ -407,7 +410,7 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 
 // reviewOfHeader reviews a statement with the given authors, whose body does not matter.
 func reviewOfHeader(t *testing.T, s *Session, h *hotline.Header) *SigningReview {
-	m := &Message{Kind: h.Kind, To: h.To, Case: h.Case}
+	m := &compose.Message{Kind: h.Kind, To: h.To, Case: h.Case}
 	if h.Case != nil && h.Kind != hotline.KindAcknowledgement {
 		c, err := s.Log().History(t.Context(), *h.Case)
 		if err != nil {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
@@ -18,11 +20,11 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	if err := first.Documents.Add(a.Directory(1).Raw); err != nil {
 		t.Fatal(err)
 	}
-	seen := func(status hotline.Status, words string) *Message {
-		return &Message{Kind: hotline.KindDetection, Status: status, Precedence: hotline.Flash,
+	seen := func(status hotline.Status, words string) *compose.Message {
+		return &compose.Message{Kind: hotline.KindDetection, Status: status, Precedence: hotline.Flash,
 			Detected: first.Time(), Body: &hotline.Detection{Text: words}}
 	}
-	told := func(what string, s *Session, m *Message, want bool) {
+	told := func(what string, s *Session, m *compose.Message, want bool) {
 		t.Helper()
 		r, err := s.Composer().reviewMessage(ctx, &view.Formatter{Book: english}, m)
 		if err != nil {
@@ -47,8 +49,8 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	told("another officer an hour later", second, seen(hotline.Actual, "Scans come from here"), false)
 
 	in := &hotline.CaseID{Party: first.Party(), ID: sent.Statement.ID}
-	alert := func(in *hotline.CaseID, urgency hotline.Precedence, words string) *Message {
-		return &Message{Kind: hotline.KindAlert, Status: hotline.Actual, Precedence: urgency,
+	alert := func(in *hotline.CaseID, urgency hotline.Precedence, words string) *compose.Message {
+		return &compose.Message{Kind: hotline.KindAlert, Status: hotline.Actual, Precedence: urgency,
 			To: []hotline.Party{"XA"}, Case: in, Assessed: first.Time(),
 			Cosigner: first.Directory().OfficerByName("XD-R1"),
 			Body:     &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 1, Relation: 1, Actor: 1, State: 1}, Text: words}}
@@ -70,7 +72,7 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	}
 	if list, _, err := later.Reader().StoredDrafts(ctx); err != nil || len(list) != 1 {
 		t.Errorf("a day later %d drafts are stored, %v", len(list), err)
-	} else if _, err := later.Reader().Draft(ctx, list[0].Statement.ID.String()); err == nil || Explain(err).Code != string(hotline.CodeStale) {
+	} else if _, err := later.Reader().Draft(ctx, list[0].Statement.ID.String()); err == nil || fault.Explain(err).Code != string(hotline.CodeStale) {
 		t.Errorf("a draft that is too old can be released: %v", err)
 	}
 }

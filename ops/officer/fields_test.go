@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
@@ -23,8 +24,8 @@ import (
 // The test finds the fields by their Go type, so that one without a row cannot hide.
 func TestEveryCodedFieldAppearsEverywhere(t *testing.T) {
 	seen := 0
-	for i := range Forms {
-		f := &Forms[i]
+	for i := range form.Forms {
+		f := &form.Forms[i]
 		types := []reflect.Type{reflect.TypeOf(f.Kind.Rules().Body()).Elem()}
 		if form.FactsField(f.Kind.Rules().Body()).IsValid() {
 			types = append(types, reflect.TypeFor[hotline.Facts]())
@@ -46,21 +47,21 @@ func TestEveryCodedFieldAppearsEverywhere(t *testing.T) {
 	}
 }
 
-func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
+func checkCodedField(t *testing.T, f *form.Form, name string, inFacts bool) {
 	row := schema.ByName(name)
 	if row.Codes == nil {
 		t.Fatal("schema.Table has no row with its codes")
 	}
 	word := row.Codes[len(row.Codes)-1]
-	if !slices.ContainsFunc(f.Fields(), func(x Field) bool { return x.Name == row.Flag && strings.Contains(x.Help, word) }) {
+	if !slices.ContainsFunc(f.Fields(), func(x form.Field) bool { return x.Name == row.Flag && strings.Contains(x.Help, word) }) {
 		t.Errorf("no flag --%s names %q", row.Flag, word)
 	}
 	s, _ := guided(t, "O1", f.Kind, nil)
 	s.Convention().Suite = max(hotline.Suite3, row.Suite)
-	question := func(subject hotline.Body) (q Question) {
-		g := &Guide{Form: f, Message: compose.NewMessage(f)}
+	question := func(subject hotline.Body) (q guide.Question) {
+		g := &guide.Guide{Form: f, Message: compose.NewMessage(f)}
 		s.Composer().guide(history.Material{}).BuildQuestions(g, subject, nil)
-		if i := slices.IndexFunc(g.Questions, func(q Question) bool { return q.Name == row.Flag }); i >= 0 {
+		if i := slices.IndexFunc(g.Questions, func(q guide.Question) bool { return q.Name == row.Flag }); i >= 0 {
 			q = g.Questions[i]
 		}
 		return q
@@ -69,7 +70,7 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 		t.Errorf("the form offers %q", words(q))
 	}
 
-	given := Answers{}
+	given := form.Answers{}
 	for _, x := range f.Fields() {
 		given[x.Name] = []string{sampleOf(f, x)}
 	}
@@ -98,14 +99,14 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 		t.Errorf("JSON has %s, want %s", got, want)
 	}
 	text, _ := json.Marshal(view.BodyJSONValue(body))
-	if again, err := form.BodyFromAnswers(f, Answers{"body": {string(text)}}, nil); err != nil || !reflect.DeepEqual(again, body) {
+	if again, err := form.BodyFromAnswers(f, form.Answers{"body": {string(text)}}, nil); err != nil || !reflect.DeepEqual(again, body) {
 		t.Errorf("--body reads %s as %+v: %v", text, again, err)
 	}
 	if view.IncidentFactsOf(body) != nil && !v.Numeric {
 		st := &hotline.Statement{Header: hotline.Header{Kind: f.Kind, From: "XA", Issued: hotlinetest.Epoch,
 			Status: hotline.Actual, TLP: hotline.TLPAmber}}
 		for format, label := range map[string]string{indicators.STIX: `"%s:%s"`, indicators.MISP: `"hotline:%s=\"%s\""`} {
-			out, err := indicators.Write(format, IndicatorReportOf(st, body))
+			out, err := indicators.Write(format, history.ReportOf(st, body))
 			if label = fmt.Sprintf(label, row.Flag, word); err != nil || !bytes.Contains(out, []byte(label)) {
 				t.Errorf("%s lacks %s: %v", format, label, err)
 			}

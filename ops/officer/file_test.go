@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -31,7 +32,7 @@ func TestCourierCarriesTheFile(t *testing.T) {
 	}
 	operator := openHome(t, homes[0])
 	in := hotlinetest.CaseOf(a.Detection(hotlinetest.Epoch))
-	m := &Message{Kind: hotline.KindEvidence, Status: hotline.Exercise, Precedence: hotline.Routine,
+	m := &compose.Message{Kind: hotline.KindEvidence, Status: hotline.Exercise, Precedence: hotline.Routine,
 		To: []hotline.Party{"XA"}, Case: &in, File: path,
 		Body: &hotline.Evidence{Obtained: 1, Text: "Packets"}}
 	var err error

@@ -14,7 +14,7 @@ import (
 )
 
 // sampleOf returns an answer that a field accepts.
-func sampleOf(f *Form, x Field) string {
+func sampleOf(f *form.Form, x form.Field) string {
 	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes",
 		"observation": "203.0.113.60", "target": "203.0.113.60",
 		"attacker": "198.51.100.1", "victim": "203.0.113.60", "bystander": "192.0.2.53",
@@ -45,9 +45,9 @@ var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows", "Hit", "Exc
 
 // Promise: a form can set every field of its kind's body, and names each answer once, with a hint.
 func TestFormsFillTheWholeBody(t *testing.T) {
-	for i := range Forms {
-		f := &Forms[i]
-		given := Answers{}
+	for i := range form.Forms {
+		f := &form.Forms[i]
+		given := form.Answers{}
 		for _, x := range f.Fields() {
 			if x.Help == "" || given[x.Name] != nil {
 				t.Errorf("%s: answer %q stands twice, or has no hint", f.Kind, x.Name)

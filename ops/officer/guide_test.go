@@ -9,18 +9,22 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
 
 // guided returns the questions of a form for an officer of XA, under a convention in which two
 // "yes" answers make a case notifiable.
-func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session, map[string]Question) {
+func guided(t *testing.T, post string, k hotline.Kind, given form.Answers) (*Session, map[string]guide.Question) {
 	t.Helper()
 	xa, xb := hotlinetest.NewParty("XA", "guide"), hotlinetest.NewParty("XB", "guide")
 	terms := hotlinetest.Terms("crisis")
 	terms.Threshold = 2
-	s := &Session{Settings: &Settings{Party: "XA", Officer: xa.Name(post)}, Documents: new(ceremony.Documents), Key: xa.Officer(post),
+	s := &Session{Settings: &profile.Settings{Party: "XA", Officer: xa.Name(post)}, Documents: new(ceremony.Documents), Key: xa.Officer(post),
 		Now: func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Minute) }}
 	for _, raw := range [][]byte{hotlinetest.Convention(terms, xa, xb).Raw, xa.Directory(1).Raw, xb.Directory(1).Raw} {
 		if err := s.Documents.Add(raw); err != nil {
@@ -30,9 +34,9 @@ func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session,
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)
 	}
-	g := &Guide{Form: FormOf(k), Message: &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Priority}}
+	g := &guide.Guide{Form: form.Of(k), Message: &compose.Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Priority}}
 	s.Composer().guide(history.Material{}).BuildQuestions(g, nil, given)
-	list := map[string]Question{}
+	list := map[string]guide.Question{}
 	for _, q := range g.Questions {
 		list[q.Name] = q
 	}
@@ -40,7 +44,7 @@ func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session,
 }
 
 // words returns the answers that a question offers.
-func words(q Question) (list []string) {
+func words(q guide.Question) (list []string) {
 	for _, c := range q.Choices {
 		list = append(list, c.Answer)
 	}
@@ -49,10 +53,10 @@ func words(q Question) (list []string) {
 
 // Promise: each form accepts every answer that its guide offers, and each coded one has a text.
 func TestOfferedAnswersAreAccepted(t *testing.T) {
-	for i := range Forms {
-		f := &Forms[i]
+	for i := range form.Forms {
+		f := &form.Forms[i]
 		_, list := guided(t, "O1", f.Kind, nil)
-		given := Answers{}
+		given := form.Answers{}
 		for _, x := range f.Fields() {
 			given[x.Name] = []string{sampleOf(f, x)}
 		}
@@ -61,7 +65,7 @@ func TestOfferedAnswersAreAccepted(t *testing.T) {
 				t.Errorf("%s: %s is a time: %v", f.Kind, name, q.Time)
 			}
 			for _, c := range q.Choices {
-				with := Answers{}
+				with := form.Answers{}
 				for k, v := range given {
 					with[k] = v
 				}
@@ -83,7 +87,7 @@ func TestOfferedAnswersAreAccepted(t *testing.T) {
 // Promise: an answer takes away the choices that contradict it, and the convention decides where
 // the officer may not.
 func TestAnswersNarrowOtherChoices(t *testing.T) {
-	_, q := guided(t, "O1", hotline.KindAssessment, Answers{"nature": {"accident"}})
+	_, q := guided(t, "O1", hotline.KindAssessment, form.Answers{"nature": {"accident"}})
 	if got := words(q["actor"]); !slices.Equal(got, []string{"not-assessed"}) {
 		t.Errorf("an accident has an actor: %v", got)
 	}
@@ -93,11 +97,11 @@ func TestAnswersNarrowOtherChoices(t *testing.T) {
 	if got := words(q["verdict"]); len(got) != 2 || !q["notify"].Must {
 		t.Errorf("verdicts %v, notify %+v", got, q["notify"])
 	}
-	_, q = guided(t, "O1", hotline.KindAssessment, Answers{"answer": {"yes", "no", "yes"}})
+	_, q = guided(t, "O1", hotline.KindAssessment, form.Answers{"answer": {"yes", "no", "yes"}})
 	if got := words(q["verdict"]); !slices.Equal(got, []string{"notifiable"}) {
 		t.Errorf("two answers of yes leave %v", got)
 	}
-	_, q = guided(t, "O1", hotline.KindAssessment, Answers{"verdict": {"below-threshold"}})
+	_, q = guided(t, "O1", hotline.KindAssessment, form.Answers{"verdict": {"below-threshold"}})
 	if _, asked := q["notify"]; asked || q["nature"].Must {
 		t.Error("a case below the threshold asks for parties or facts")
 	}
@@ -115,7 +119,7 @@ func TestGuideNamesReleasers(t *testing.T) {
 			t.Errorf("%s may not release an alert", name)
 		}
 	}
-	if _, q = guided(t, "O1", hotline.KindInquiry, Answers{"status": {"EXERCISE"}}); q["releaser"].Must {
+	if _, q = guided(t, "O1", hotline.KindInquiry, form.Answers{"status": {"EXERCISE"}}); q["releaser"].Must {
 		t.Error("an exercise needs one officer")
 	}
 }

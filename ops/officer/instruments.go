@@ -34,7 +34,7 @@ type Closed struct {
 }
 
 func (c *Closed) Error() string {
-	return "the instrument in " + c.Name + " is closed: " + Explain(c.Err).Error()
+	return "the instrument in " + c.Name + " is closed: " + fault.Explain(c.Err).Error()
 }
 
 func (c *Closed) Unwrap() error { return c.Err }
@@ -60,7 +60,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 			slices.ContainsFunc(homes, func(other string) bool { return unlock.ConfiguredHardwareToken(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
-				o.Warn(Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),
+				o.Warn(fault.Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, profile.SettingsFile),
 					"--passphrase is not tried on the token %q, since it may belong to another key", in.Token))
 			}
 		}

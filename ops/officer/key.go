@@ -64,7 +64,7 @@ func whyKeyUnusable(o *hotline.Officer, now hotline.Time) string {
 func (s *Session) Suspend(ctx context.Context, name string) error {
 	const withRoot = "with the root key, run hotline officer renew NAME --new-key or hotline officer remove NAME"
 	if !s.Directory().KeepsLog() {
-		return Refuse(hotline.CodeDenied, withRoot, "%s has no nodes that could enforce a suspension", s.Party())
+		return fault.Refuse(hotline.CodeDenied, withRoot, "%s has no nodes that could enforce a suspension", s.Party())
 	}
 	_, err := s.Client.Do(ctx, &desk.Request{Suspend: &desk.SuspendRequest{Officer: name}})
 	switch code := hotline.CodeOf(err); {

@@ -7,11 +7,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Promise: an officer whose key is refused learns the cause, or the possible ones, and the remedy.
 func TestRefusedKeyNamesCauseAndRemedy(t *testing.T) {
-	f := Explain(fmt.Errorf("XA-1: %w", desk.ErrKeyRefused))
+	f := fault.Explain(fmt.Errorf("XA-1: %w", desk.ErrKeyRefused))
 	for _, want := range []string{"denied: ", "suspended", "node's clock", "hotlined ready", "hotline officer renew"} {
 		if !strings.Contains(f.Error(), want) {
 			t.Errorf("no %q in %q", want, f)

@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 )
 
 // Promise: with several conventions, a token is offered only the PIN that was typed for it, and
@@ -39,7 +41,7 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 				if c.tokens[i] != "" { // the PIN is asked for before the missing module is noticed
 					key = "pkcs11:token=" + c.tokens[i] + ";object=key?module-path=none.so"
 				}
-				path := filepath.Join(home, SettingsFile)
+				path := filepath.Join(home, profile.SettingsFile)
 				text, err := os.ReadFile(path)
 				if err != nil {
 					t.Fatal(err)
@@ -82,13 +84,13 @@ func TestTokenFaultsInEveryLanguage(t *testing.T) {
 	for _, l := range codebook.Languages {
 		book := codebook.Open(l)
 		for _, cause := range []error{token.ErrPIN, token.ErrGone, token.ErrTouch} {
-			text, next, _ := Explain(fmt.Errorf("sign: %w", cause)).In(book)
+			text, next, _ := fault.Explain(fmt.Errorf("sign: %w", cause)).In(book)
 			if text == codebook.Sentence(book.Text("failure.other")) || next == book.Text("next.other") {
 				t.Errorf("%v in %s: %s %s", cause, l, text, next)
 			}
 			// If the token has stopped a connection, scripts keep the code and the exit status.
-			f := Explain(errors.Join(desk.ErrUnreachable, cause))
-			if _, advice, _ := f.In(book); advice != next || f.Effect != Unreachable || f.Code != "unreachable" {
+			f := fault.Explain(errors.Join(desk.ErrUnreachable, cause))
+			if _, advice, _ := f.In(book); advice != next || f.Effect != fault.Unreachable || f.Code != "unreachable" {
 				t.Errorf("%v in %s, at a connection: %s: %s", cause, l, f.Code, advice)
 			}
 		}
@@ -103,12 +105,12 @@ func TestWrongPassphraseIsSaidOnce(t *testing.T) {
 		Now: func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000) },
 		Ask: func(string) ([]byte, error) { return []byte("a typo"), nil }}
 	_, err := Open(t.Context(), o)
-	want := Explain(err)
-	if _, _, err := OpenAll(t.Context(), o); Explain(err).Error() != want.Error() {
-		t.Errorf("one convention: %v, want %v", Explain(err), want)
+	want := fault.Explain(err)
+	if _, _, err := OpenAll(t.Context(), o); fault.Explain(err).Error() != want.Error() {
+		t.Errorf("one convention: %v, want %v", fault.Explain(err), want)
 	}
 	o.Home = filepath.Dir(o.Home)
-	if _, _, err := OpenAll(t.Context(), o); strings.Count(Explain(err).Error(), want.Next) != len(homes) {
-		t.Errorf("%d conventions: %v", len(homes), Explain(err))
+	if _, _, err := OpenAll(t.Context(), o); strings.Count(fault.Explain(err).Error(), want.Next) != len(homes) {
+		t.Errorf("%d conventions: %v", len(homes), fault.Explain(err))
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/greedy"
@@ -27,7 +28,7 @@ func TestLongListIsRefusedCheaply(t *testing.T) {
 		{hotline.KindInformation, "sector", "", ""},
 		{hotline.KindInquiry, schema.Question, "Why %d or %d?", hotline.CodeMalformed},
 	} {
-		a := Answers{schema.To: {"XB"}, schema.Status: {"TEST"}, schema.Text: {"A list."}, schema.State: {"ongoing"}}
+		a := form.Answers{schema.To: {"XB"}, schema.Status: {"TEST"}, schema.Text: {"A list."}, schema.State: {"ongoing"}}
 		for i := range 8000 {
 			item := "health"
 			if test.field != "sector" {
@@ -36,13 +37,13 @@ func TestLongListIsRefusedCheaply(t *testing.T) {
 			a[test.field] = append(a[test.field], item)
 		}
 		greedy.Within(t, test.field, func() {
-			in, err := form.Parse(FormOf(test.kind), "", a, s.Convention(), s.Time())
+			in, err := form.Parse(form.Of(test.kind), "", a, s.Convention(), s.Time())
 			if err == nil {
 				_, err = s.Composer().compose(history.Material{Case: history.OfHit("XA", nil)}).Compose(in)
 			}
 			var got hotline.Code
 			if err != nil {
-				got = hotline.Code(Explain(err).Code)
+				got = hotline.Code(fault.Explain(err).Code)
 			}
 			if got != test.want {
 				t.Errorf("%s: got %v, want code %q", test.field, err, test.want)

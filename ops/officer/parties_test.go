@@ -12,7 +12,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	_ "example.org/hotline/testnet/quick"
@@ -59,7 +63,7 @@ func newParties(t *testing.T) *parties {
 	for _, p := range all {
 		w.must(docs.Add(p.Directory(1).Raw))
 		d := &partyDesk{keys: p}
-		d.Session = &Session{Settings: &Settings{Party: string(p.Code), Officer: p.Name("O1"), Home: t.TempDir()}, Documents: docs,
+		d.Session = &Session{Settings: &profile.Settings{Party: string(p.Code), Officer: p.Name("O1"), Home: t.TempDir()}, Documents: docs,
 			Key: p.Officer("O1"), Now: func() time.Time { return time.UnixMilli(int64(w.now)) },
 			Client: desk.Local(desk.Officer{Name: p.Name("O1"), Roles: hotline.Roles}, d)}
 		w.must(d.Identify())
@@ -70,7 +74,7 @@ func newParties(t *testing.T) *parties {
 		d, network := w.desks[p], netip.MustParsePrefix(territories[p]+"0/24")
 		d.Settings.Prefixes = []string{network.String()}
 		texts, id := splitNetworkList([]netip.Prefix{network})
-		w.must(w.send(d, &Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine,
+		w.must(w.send(d, &compose.Message{Kind: hotline.KindNetworks, Status: hotline.Actual, Precedence: hotline.Routine,
 			To: othersThan(p), Body: &hotline.Networks{List: id, Part: 1, Parts: 1, Networks: texts[0]}}))
 	}
 	return w
@@ -98,12 +102,12 @@ func (w *parties) forget() {
 }
 
 // fill fills a form as an officer does who changes nothing that it proposes, except the given answers.
-func (w *parties) fill(d *partyDesk, k hotline.Kind, about string, given Answers) (*Message, error) {
-	g, err := d.Composer().Guide(w.Context(), FormOf(k), about, Answers{"onward": given["onward"]})
+func (w *parties) fill(d *partyDesk, k hotline.Kind, about string, given form.Answers) (*compose.Message, error) {
+	g, err := d.Composer().Guide(w.Context(), form.Of(k), about, form.Answers{"onward": given["onward"]})
 	if err != nil {
 		return nil, err
 	}
-	a := Answers{}
+	a := form.Answers{}
 	for _, q := range g.Questions {
 		if q.Name == "releaser" {
 			a[q.Name] = []string{d.keys.Name("R1")}
@@ -112,10 +116,10 @@ func (w *parties) fill(d *partyDesk, k hotline.Kind, about string, given Answers
 		}
 	}
 	maps.Copy(a, given)
-	return d.Composer().Fill(w.Context(), FormOf(k), about, a)
+	return d.Composer().Fill(w.Context(), form.Of(k), about, a)
 }
 
-func (w *parties) sendForm(d *partyDesk, k hotline.Kind, about string, given Answers) error {
+func (w *parties) sendForm(d *partyDesk, k hotline.Kind, about string, given form.Answers) error {
 	m, err := w.fill(d, k, about, given)
 	if err != nil {
 		return err
@@ -123,7 +127,7 @@ func (w *parties) sendForm(d *partyDesk, k hotline.Kind, about string, given Ans
 	return w.send(d, m)
 }
 
-func (w *parties) send(d *partyDesk, m *Message) error {
+func (w *parties) send(d *partyDesk, m *compose.Message) error {
 	u, err := d.Composer().Seal(w.Context(), m)
 	if err != nil {
 		return err
@@ -132,7 +136,7 @@ func (w *parties) send(d *partyDesk, m *Message) error {
 }
 
 // plan plans a warning as the form in the browser does.
-func (w *parties) plan(d *partyDesk, about string, given Answers) (*Warning, error) {
+func (w *parties) plan(d *partyDesk, about string, given form.Answers) (*Warning, error) {
 	given["answer"], given["releaser"] = []string{"yes", "yes", "yes", "yes"}, []string{d.keys.Name("R1")}
 	plan, err := d.Composer().PlanWarningWithDefaults(w.Context(), about, given, "")
 	if err != nil {
@@ -141,7 +145,7 @@ func (w *parties) plan(d *partyDesk, about string, given Answers) (*Warning, err
 	return plan, plan.Err()
 }
 
-func (w *parties) warn(d *partyDesk, about string, given Answers) error {
+func (w *parties) warn(d *partyDesk, about string, given form.Answers) error {
 	plan, err := w.plan(d, about, given)
 	for i := 0; err == nil && i < len(plan.Parts); i++ {
 		err = w.sign(d, plan.Parts[i].Unsigned)
@@ -150,7 +154,7 @@ func (w *parties) warn(d *partyDesk, about string, given Answers) error {
 }
 
 // sign has a statement signed and released, and logs it with its author and its addressees.
-func (w *parties) sign(d *partyDesk, u *Unsigned) error {
+func (w *parties) sign(d *partyDesk, u *sign.Unsigned) error {
 	signed, err := d.Signer().sign.Sign(u, Consent{Despite: review.Doubts})
 	w.now += 1000
 	for i, raw := range signed {
@@ -172,7 +176,7 @@ func (w *parties) sign(d *partyDesk, u *Unsigned) error {
 			}
 			to.log = append(to.log, &desk.ShowView{Item: it, Raw: raw, Blind: blind[:], Body: body})
 		}
-		w.sent = append(w.sent, loggedStatement{st, append([]*Unsigned{u}, u.Further...)[i].Body})
+		w.sent = append(w.sent, loggedStatement{st, append([]*sign.Unsigned{u}, u.Further...)[i].Body})
 	}
 	return err
 }

@@ -9,8 +9,11 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/picture"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
@@ -43,7 +46,7 @@ type requests interface {
 	Inbox(ctx context.Context, limit, before uint64) (*desk.InboxView, error)
 	Ladder(ctx context.Context) (*hotline.Ladder, error)
 	LadderOf(ctx context.Context, seat hotline.Seats) (*hotline.Ladder, error)
-	List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error)
+	List(ctx context.Context, f *group.Filter, limit, before uint64) (*desk.InboxView, error)
 	LogProof(ctx context.Context, id string) (*desk.ProofView, error)
 	Status(ctx context.Context) (*desk.StatusView, error)
 	Take(ctx context.Context, peer hotline.Party, seen hotline.Time) (*desk.TakeView, error)
@@ -93,7 +96,7 @@ type queries interface {
 	Draft(ctx context.Context, id string) (*view.Draft, error)
 	Drafts(ctx context.Context) ([]view.Draft, error)
 	DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error)
-	Expect(ctx context.Context, n Needs)
+	Expect(ctx context.Context, n needs.Needs)
 	FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error)
 	FindDraftInquiries(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft)
 	Hit(ctx context.Context, prefix string) (*hotline.Hit, error)
@@ -101,12 +104,12 @@ type queries interface {
 	Lost(ctx context.Context) ([]view.Lost, error)
 	MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	NameWhoHasIt(ctx context.Context, id hotline.ID, in *hotline.CaseID, refusal error) error
-	Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error)
+	Networks(ctx context.Context) (map[hotline.Party]*query.NetworkList, error)
 	NewestNotes(ctx context.Context) ([]view.Notebook, error)
 	Notebook(ctx context.Context, id hotline.CaseID) (view.Notebook, error)
 	NotebookOf(ctx context.Context, statementID string) (view.Notebook, error)
 	Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, hotline.Body, error)
-	StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error)
+	StoredDrafts(ctx context.Context) (list []view.Draft, bad []*query.BadDraft, err error)
 }
 
 type lists interface {
@@ -130,10 +133,10 @@ type casePages interface {
 	ExportCase(ctx context.Context, id hotline.CaseID, format string) ([]byte, error)
 	IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error)
 	InquiryRequestProgress(ctx context.Context, st *hotline.Statement) (*view.Requests, error)
-	NewestReferableStatements(ctx context.Context, f *Form, limit int) (list []Subject, truncated bool, err error)
+	NewestReferableStatements(ctx context.Context, f *form.Form, limit int) (list []cases.Subject, truncated bool, err error)
 	PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error)
 	StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error)
-	Subjects(ctx context.Context, f *Form) ([]Subject, error)
+	Subjects(ctx context.Context, f *form.Form) ([]cases.Subject, error)
 	FileOfCase(ctx context.Context, id hotline.CaseID) (*casefile.File, error)
 }
 
@@ -157,9 +160,9 @@ type carrying interface {
 	BackUpFiles(ctx context.Context, dir string, copyFiles bool) (copied, notCopied []desk.FileView, err error)
 	BackUpNewFiles(ctx context.Context, dir, previousDir string, copyFiles bool) (copied, notCopied []desk.FileView, err error)
 	ReadEnvelopes(ctx context.Context, paths []string, answers string) (list []view.EnvelopeOutcome, files []string, err error)
-	SaveExactFile(ctx context.Context, id, path string) (*SavedFile, error)
-	SaveFile(ctx context.Context, id, path string) (*SavedFile, error)
-	SendFile(ctx context.Context, m *Message) error
+	SaveExactFile(ctx context.Context, id, path string) (*courier.SavedFile, error)
+	SaveFile(ctx context.Context, id, path string) (*courier.SavedFile, error)
+	SendFile(ctx context.Context, m *compose.Message) error
 	WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error)
 	WriteEnvelopes(ctx context.Context, to hotline.Party, id, dir string) (list []view.WrittenEnvelope, err error)
 }
@@ -187,19 +190,19 @@ func (c *Cases) Read(ctx context.Context, s *Session) (done bool, err error) {
 }
 
 // File returns a copy of the index of one case.
-func (c *Cases) File(id hotline.CaseID) CaseFile { return c.index.File(id) }
+func (c *Cases) File(id hotline.CaseID) cases.CaseFile { return c.index.File(id) }
 
 // Newest returns at most limit cases after the first skip ones, and the number of all cases.
-func (c *Cases) Newest(skip, limit int) ([]CaseFile, int) { return c.index.Newest(skip, limit) }
+func (c *Cases) Newest(skip, limit int) ([]cases.CaseFile, int) { return c.index.Newest(skip, limit) }
 
 // Needs returns what [Reader.Case] reads for a case.
-func (c *Cases) Needs(id hotline.CaseID, self hotline.Party) Needs {
+func (c *Cases) Needs(id hotline.CaseID, self hotline.Party) needs.Needs {
 	return c.index.Needs(id, self)
 }
 
 // ListCases returns the newest cases that match a filter, at most limit. If a third state's report
 // may have resumed after its end, it counts as open until [Reader.Attacks] has read it into c.
-func (s *Profile) ListCases(c *Cases, f CaseFilter, duties []desk.DutyView, limit int) CaseList {
+func (s *Profile) ListCases(c *Cases, f cases.CaseFilter, duties []desk.DutyView, limit int) cases.CaseList {
 	return c.index.List(profile.Viewpoint(&s.identity), f, duties, limit)
 }
 

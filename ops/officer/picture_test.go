@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/terminal"
 )
@@ -33,7 +34,7 @@ func TestPictureCountsEachEventOnce(t *testing.T) {
 		}
 	}
 	inquire := func(to hotline.Party) {
-		a := Answers{}
+		a := form.Answers{}
 		guide.AddInquiryDefaults(a, &hit, "")
 		body := &hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: a["indicator"], Networks: a["network"]}
 		l.take(at, "", l.of.By(l.of.Header(hotline.KindInquiry, at, hotlinetest.To(to)), body, "O1", "R1"))

@@ -10,6 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -70,7 +72,7 @@ func (l *shortLog) session(t *testing.T) (s *Session, b, c *hotlinetest.Party) {
 			t.Fatal(err)
 		}
 	}
-	s = &Session{Settings: &Settings{Party: "XA"}, Documents: docs, Now: func() time.Time {
+	s = &Session{Settings: &profile.Settings{Party: "XA"}, Documents: docs, Now: func() time.Time {
 		return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000)
 	},
 		Client: desk.Local(desk.Officer{Name: "XA-L1", Roles: hotline.Roles}, l)}
@@ -160,7 +162,7 @@ func TestOneBadMemberHidesNoOther(t *testing.T) {
 	if list, err := s.Reader().UrgentFirst(t.Context(), nil, 10); err != nil || len(list) != 1 || list[0].Ack == nil {
 		t.Errorf("waiting: %+v, %v", list, err)
 	}
-	if _, err := s.Reader().Subjects(t.Context(), FormOf(hotline.KindLateReason)); err != nil {
+	if _, err := s.Reader().Subjects(t.Context(), form.Of(hotline.KindLateReason)); err != nil {
 		// a line test is no statement
 		t.Error(err)
 	}

@@ -6,6 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -75,8 +77,8 @@ func TestRetractionOvertakesTheOpeningOfItsCase(t *testing.T) {
 	if list, err := l.Reader().StatementsInCase(t.Context(), c.Latest); err != nil || len(list) != 2 {
 		t.Errorf("the case has %d statements, error %v", len(list), err)
 	}
-	offered, err := l.Reader().Subjects(t.Context(), FormOf(hotline.KindDispute))
-	if err != nil || slices.ContainsFunc(offered, func(x Subject) bool { return x.ID == notice.ID }) {
+	offered, err := l.Reader().Subjects(t.Context(), form.Of(hotline.KindDispute))
+	if err != nil || slices.ContainsFunc(offered, func(x cases.Subject) bool { return x.ID == notice.ID }) {
 		t.Errorf("a form offers the retracted notice, error %v", err)
 	}
 }

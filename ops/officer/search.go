@@ -50,7 +50,7 @@ func (s *Profile) ParseQuery(b *codebook.Book, text string) (Query, error) {
 	}
 	terms := search.Parse(text, b, names)
 	if len(terms) == 0 || len(terms) > search.MaxTerms {
-		return Query{}, SayWrong("", "search-words", "most", search.MaxTerms)
+		return Query{}, fault.SayWrong("", "search-words", "most", search.MaxTerms)
 	}
 	return Query{terms}, nil
 }

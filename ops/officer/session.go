@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/archive"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/unlock"
@@ -26,7 +27,7 @@ const missingDirectory = "put the newest one there: hotline documents lists it o
 // Session holds an officer's unlocked key, the verified documents and the connection to our group.
 // Its parts do the work; see the package comment. Verifying needs only Documents.
 type Session struct {
-	Settings  *Settings
+	Settings  *profile.Settings
 	Documents *ceremony.Documents // verified conventions and directories
 	// Key signs TLS handshakes and statements. If it is an io.Closer, Close closes it.
 	Key    keys.Signer
@@ -67,7 +68,7 @@ type Options struct {
 	// Dialer connects to the group. The settings replace its Proxy.
 	Dialer desk.Dialer
 	// Needs are asked for together with the documents, if the context belongs to a [desk.Act].
-	Needs Needs
+	Needs needs.Needs
 }
 
 // knownFile is the name of the list of verified documents in an officer's home directory.
@@ -93,12 +94,12 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	s.reportNonFatalError(s.Documents.Fault())
 	own := s.Directory()
 	if own == nil {
-		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
+		return nil, fault.Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
 			s.Settings.Documents, s.Party())
 	}
 	dialer := o.Dialer
 	if dialer.Proxy, err = s.Settings.Proxy.Open(); err != nil {
-		return nil, Refuse(CodeFile, profile.CorrectSettings, "%s: %v", filepath.Join(o.Home, SettingsFile), err)
+		return nil, fault.Refuse(fault.CodeFile, profile.CorrectSettings, "%s: %v", filepath.Join(o.Home, profile.SettingsFile), err)
 	}
 	if s.Key, err = unlock.Key(s.Settings, unlock.Prompts{Passphrase: o.Passphrase, Ask: o.Ask, Keep: o.Keep, Warn: o.Warn}); err != nil {
 		return nil, err
@@ -180,7 +181,7 @@ func (s *Session) Renewed(ctx context.Context) (*Session, error) {
 
 // Load reads the settings and the documents in an officer's home directory. It needs neither key
 // nor network.
-func Load(home string) (*Settings, *ceremony.Documents, error) {
+func Load(home string) (*profile.Settings, *ceremony.Documents, error) {
 	settings, err := profile.LoadSettings(home)
 	if err != nil {
 		return nil, nil, err
@@ -197,13 +198,13 @@ func Local(home string, now func() time.Time) (*Session, error) {
 	s := &Session{Now: o.Now}
 	var err error
 	if s.Settings, s.Documents, err = Load(home); err != nil {
-		return nil, ExplainFile(err)
+		return nil, fault.ExplainFile(err)
 	}
 	if own := s.Directory(); own != nil {
 		s.Self = own.ActingOfficer(own.OfficerByName(s.Settings.Officer), s.Time())
 	}
 	if s.Self == nil {
-		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory that lists %s",
+		return nil, fault.Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory that lists %s",
 			s.Settings.Documents, s.Settings.Officer)
 	}
 	return s, nil
@@ -225,12 +226,12 @@ func (s *Session) Identify() error {
 	own := s.Directory()
 	s.Self = own.ActingOfficer(own.Officer(s.Key.Public().ID()), s.Time())
 	if s.Self == nil {
-		return Refuse(hotline.CodeUnknownKey, fault.GroupHints[hotline.CodeUnknownKey],
+		return fault.Refuse(hotline.CodeUnknownKey, fault.GroupHints[hotline.CodeUnknownKey],
 			"directory %d of %s does not hold the key in %s",
 			own.Number, own.Party, s.Settings.Key)
 	}
 	if s.Self.Name != s.Settings.Officer {
-		return Refuse(CodeKey, profile.CorrectSettings, "the key in %s belongs to %s, the settings say %s",
+		return fault.Refuse(fault.CodeKey, profile.CorrectSettings, "the key in %s belongs to %s, the settings say %s",
 			s.Settings.Key, s.Self.Name, s.Settings.Officer)
 	}
 	return nil
@@ -246,7 +247,7 @@ func (s *Session) storeDocument(raw []byte) error {
 func (s *Session) openArchive(o *Options) (*desk.Client, error) {
 	settings := s.Settings
 	if settings.Sealing == "" {
-		return nil, Refuse(CodeKey, profile.CorrectSettings,
+		return nil, fault.Refuse(fault.CodeKey, profile.CorrectSettings,
 			"%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
 	}
 	pass, err := keys.Passphrase(settings.SealingPassphrase, o.Ask)
@@ -254,7 +255,7 @@ func (s *Session) openArchive(o *Options) (*desk.Client, error) {
 		return nil, err
 	}
 	defer clear(pass)
-	c := archive.Config{Dir: settings.Archive, Party: s.Party(), Now: s.Time, Refuse: Refuse,
+	c := archive.Config{Dir: settings.Archive, Party: s.Party(), Now: s.Time, Refuse: fault.Refuse,
 		Rotated: ceremony.OpenKeyring(filepath.Join(filepath.Dir(settings.Sealing), ceremony.KeyringDir), pass)}
 	if c.Sealing, err = keys.LoadSealing(settings.Sealing, keys.PurposeSealing, pass); err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ type Signer struct {
 }
 
 type signing interface {
-	Note(ctx context.Context, n NewNote) (*view.Notebook, error)
+	Note(ctx context.Context, n sign.NewNote) (*view.Notebook, error)
 	ResubmitPending(ctx context.Context) (logPositions []*desk.SubmitView, statementsTried int, err error)
 	ResubmitPendingWarnings(ctx context.Context) error
 	Send(ctx context.Context, raw []byte, adoptedHitKey string) (*view.Sent, error)

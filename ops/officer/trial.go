@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Trial is the result of testing the line: we sent a TEST text, and the other party receipted it.
@@ -28,7 +29,7 @@ const trialPause = 200 * time.Millisecond
 // through both logs. It first waits for the line to be up. ctx limits both waits.
 func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) {
 	if d := s.Documents.Directory(to); d != nil && !d.KeepsLog() {
-		return nil, Refuse(hotline.CodeWrongAddressee,
+		return nil, fault.Refuse(hotline.CodeWrongAddressee,
 			fmt.Sprintf("hotline envelope write %s DIR writes what waits for it", to),
 			"%s has no nodes, and so no line", to)
 	}
@@ -41,13 +42,13 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 			break
 		}
 		if !sleep.For(ctx, trialPause) {
-			return nil, Refuse(fault.CodeUnreachable,
+			return nil, fault.Refuse(fault.CodeUnreachable,
 				"hotline line shows why each path fails: check its nodes, both firewalls, and the proxy if you use one",
 				"the line to %s is down, and no test was sent", to)
 		}
 	}
-	m, err := s.session.Composer().Fill(ctx, FormOf(hotline.KindText), "",
-		Answers{schema.To: {string(to)}, schema.Status: {"TEST"}, schema.Precedence: {"ROUTINE"},
+	m, err := s.session.Composer().Fill(ctx, form.Of(hotline.KindText), "",
+		form.Answers{schema.To: {string(to)}, schema.Status: {"TEST"}, schema.Precedence: {"ROUTINE"},
 			schema.Text: {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
@@ -73,7 +74,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		// Waiting for an event would be less exact: a follower emits it only after the leader's
 		// next heartbeat.
 		if !sleep.For(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
-			return nil, Refuse(fault.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
+			return nil, fault.Refuse(fault.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}
 	}

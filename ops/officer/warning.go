@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/sign"
@@ -30,10 +31,10 @@ type Warning struct {
 	*Act
 	Case *hotline.CaseID // nil until the detection can be made
 	// Questions holds every question of the remaining steps, in the order in which to ask them.
-	Questions []Question
+	Questions []guide.Question
 	// Missing holds the unanswered questions that an officer should see. Steps is built with their
 	// defaults. If a required one has no default, Steps is empty and Err reports that.
-	Missing []Question
+	Missing []guide.Question
 	// Unfit names the answers whose content has stopped a script's warning. Steps is then empty.
 	Unfit []string
 	// Hit and Traffic are those of the detection. They are empty until it can be made.
@@ -41,21 +42,21 @@ type Warning struct {
 	Traffic hotline.Traffic
 	// Victims says which party owns each target, according to the parties' lists of networks. It is
 	// nil if there are no targets.
-	Victims *Victims
+	Victims *guide.Victims
 	// Attack says who attacks whom in the rows. It is nil once the detection is signed: the review
 	// then has the cautions.
 	Attack *Attack
 	// FactsOfCase holds the answers that would tell a further party what the case's newest warning
 	// says, as far as that party may read it. The plan does not use them. Only a plan with defaults
 	// has them, and only for a single addressee.
-	FactsOfCase Answers
+	FactsOfCase form.Answers
 	// LabelOfCase is the strictest label in the case that the warning continues, or 0 if it opens
 	// one. A screen that shows the case's rows names it.
 	LabelOfCase hotline.TLP
 
-	Done  []WarningStep // statements that are already signed, oldest first
-	Steps []WarningStep // to be signed, in this order
-	Below bool          // the case is below the threshold, so no one is warned
+	Done  []guide.WarningStep // statements that are already signed, oldest first
+	Steps []guide.WarningStep // to be signed, in this order
+	Below bool                // the case is below the threshold, so no one is warned
 
 	// Due is the deadline for the alert, if Steps starts the duty to alert. If Automatic is set,
 	// the group sends the assessment by itself at that time.
@@ -86,7 +87,7 @@ func (w *Warning) Err() error { return cmp.Or(w.stop, guide.Unanswered(w.Missing
 // content is no error here, because the plan then has a detection to sign; see [Warning.Err].
 //
 // After an interruption, call [Signer.ResubmitPendingWarnings] first.
-func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers Answers) (*Warning, error) {
+func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers form.Answers) (*Warning, error) {
 	w, err := s.planWarning(ctx, sourceID, guide.Planner{Given: answers})
 	if err != nil {
 		err = s.stopAfterDetection(ctx, w, err)
@@ -96,7 +97,7 @@ func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers Ans
 
 // PlanWarningToAsk is PlanWarning for a desk that puts each question of Missing to a person. These
 // may have a default that is only a guess.
-func (s *Composer) PlanWarningToAsk(ctx context.Context, sourceID string, answers Answers) (*Warning, error) {
+func (s *Composer) PlanWarningToAsk(ctx context.Context, sourceID string, answers form.Answers) (*Warning, error) {
 	return s.planWarning(ctx, sourceID, guide.Planner{Given: answers, Attended: true})
 }
 
@@ -104,7 +105,7 @@ func (s *Composer) PlanWarningToAsk(ctx context.Context, sourceID string, answer
 // the officer sees every default there, it also proposes neutral coded facts, such as "not
 // assessed", and DefaultReleaser as the releaser. The plan has all its questions even if an answer
 // is refused.
-func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string, answers Answers,
+func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string, answers form.Answers,
 	defaultReleaser string) (*Warning, error) {
 	answers = maps.Clone(answers)
 	if s.guide(history.Material{}).IsNotifiableByAnswers(answers) {
@@ -124,7 +125,7 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p guide.Pla
 		return first, err
 	}
 	p.Label = first.Steps[len(first.Steps)-1].Statement.Header.TLP
-	if !slices.ContainsFunc(first.Steps, func(x WarningStep) bool { return x.Statement.Header.TLP > p.Label }) {
+	if !slices.ContainsFunc(first.Steps, func(x guide.WarningStep) bool { return x.Statement.Header.TLP > p.Label }) {
 		return first, nil
 	}
 
@@ -143,15 +144,15 @@ func (s *Composer) planSteps(ctx context.Context, sourceID string, p *guide.Plan
 	if err := s.Restriction(s.Party()); err != nil && !s.Exchanges(hotline.KindAlert, 0) {
 		return w, err
 	}
-	if !s.MaySign(FormOf(hotline.KindAssessment)) {
-		return w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
+	if !s.MaySign(form.Of(hotline.KindAssessment)) {
+		return w, fault.Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
 	}
 	if w.source, err = s.findWarningToResume(ctx, sourceID, p.Given); err != nil {
 		return w, err
 	}
 	p.Source, w.Case, w.Done, w.from = w.source, w.source.In, w.source.Done, w.source.From
 	if w.Case == nil {
-		if w.from, err = s.query.ForQuestions(ctx, FormOf(hotline.KindDetection), form.ReferencesOf(sourceID, p.Given)); err != nil {
+		if w.from, err = s.query.ForQuestions(ctx, form.Of(hotline.KindDetection), form.ReferencesOf(sourceID, p.Given)); err != nil {
 			return w, err
 		}
 	}
@@ -166,7 +167,7 @@ func (s *Composer) planSteps(ctx context.Context, sourceID string, p *guide.Plan
 	}
 	for _, k := range form.WarningKinds {
 		if a := p.Next(k, s.guide(w.from)); a != nil {
-			p.Refused = s.addStep(ctx, w, FormOf(k), a)
+			p.Refused = s.addStep(ctx, w, form.Of(k), a)
 		}
 	}
 	if len(w.Steps) == 0 && p.Refused == nil && guide.Unanswered(p.Missing) == nil {
@@ -187,7 +188,7 @@ func (s *Composer) planSteps(ctx context.Context, sourceID string, p *guide.Plan
 }
 
 // addStep fills a form and adds its statements to the plan.
-func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) error {
+func (s *Composer) addStep(ctx context.Context, w *Warning, f *form.Form, a form.Answers) error {
 	in, err := form.Parse(f, w.source.About, s.guide(w.from).KeepRoles(f.Kind, a), s.Convention(), s.Time())
 	if err != nil {
 		return err
@@ -200,12 +201,12 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) 
 	if err != nil {
 		return err
 	}
-	for _, part := range append([]*Unsigned{u}, u.Further...) {
+	for _, part := range append([]*sign.Unsigned{u}, u.Further...) {
 		st, err := sign.Planned(part)
 		if err != nil {
 			return err
 		}
-		w.Steps = append(w.Steps, WarningStep{Statement: st, Body: part.Body, WaitsFor: m.Cosigner})
+		w.Steps = append(w.Steps, guide.WarningStep{Statement: st, Body: part.Body, WaitsFor: m.Cosigner})
 		w.Case, w.from.Case = st.InCase(), w.from.Case.With(st, part.Body)
 	}
 	w.from.Own = compose.OwnOf(m)
@@ -224,9 +225,9 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) 
 
 // findWarningToResume finds the case, if any, that was already opened for the hit, inquiry or
 // observation, and reads which steps are done.
-func (s *Composer) findWarningToResume(ctx context.Context, hitOrStatementID string, answers Answers) (*guide.Source, error) {
+func (s *Composer) findWarningToResume(ctx context.Context, hitOrStatementID string, answers form.Answers) (*guide.Source, error) {
 	if hitOrStatementID != "" {
-		s.query.Expect(ctx, Needs{Hits: true, Drafts: true, Statements: []string{hitOrStatementID}})
+		s.query.Expect(ctx, needs.Needs{Hits: true, Drafts: true, Statements: []string{hitOrStatementID}})
 	}
 	src := &guide.Source{About: hitOrStatementID, Given: answers}
 	var id hotline.ID
@@ -315,8 +316,8 @@ func (w *Warning) checkUnchanged(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !slices.EqualFunc(now.Done, w.Done, func(a, b WarningStep) bool { return a.Statement.ID == b.Statement.ID }) {
-		return Say(hotline.CodeDuplicate, "hotline warn CASE goes on from there", "case-changed")
+	if !slices.EqualFunc(now.Done, w.Done, func(a, b guide.WarningStep) bool { return a.Statement.ID == b.Statement.ID }) {
+		return fault.Say(hotline.CodeDuplicate, "hotline warn CASE goes on from there", "case-changed")
 	}
 	return nil
 }
@@ -344,7 +345,7 @@ func (w *Warning) signPart(ctx context.Context, p *Part, given Consent) (err err
 // GroupTrafficByVictim splits observations by the parties' lists of networks. sourceHit is the hit
 // that they come from, or nil: the targets of an adopted inquiry are the asker's.
 func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.Traffic,
-	sourceHit *hotline.Hit) (*Victims, error) {
+	sourceHit *hotline.Hit) (*guide.Victims, error) {
 	c, err := s.log.ReadAddressOwners(ctx)
 	if err != nil {
 		return nil, err
@@ -353,9 +354,9 @@ func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.
 }
 
 // NeedsOfWarning returns what the plan of a warning reads. about is as in [Composer.PlanWarning].
-func NeedsOfWarning(about string) Needs {
+func NeedsOfWarning(about string) needs.Needs {
 	// The case is left out, because it must be read after the drafts: a draft that is released in
 	// between is then found in the log.
-	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Strict: true, Notices: true, Statements: []string{about},
+	return needs.Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Strict: true, Notices: true, Statements: []string{about},
 		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
 }

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
@@ -106,7 +107,7 @@ type WarningText struct {
 // twice: an assessment leaves out what the alert to the same parties repeats.
 func (w *Warning) TextsToReview(p *view.Formatter) (list []WarningText) {
 	docs := w.profile.Documents
-	rowsOf := func(x WarningStep) []view.Row {
+	rowsOf := func(x guide.WarningStep) []view.Row {
 		return slices.DeleteFunc(p.Fields().AddStatement(docs, x.Statement, x.Body).Rows, func(r view.Row) bool {
 			return slices.Contains([]string{"codes", "from", "to", "notify", "signed-by", "waits-for", "case", "re",
 				"assessed", "issued"}, r.Label) || r.Label == "detected" && x.Statement.Header.Case != nil

@@ -32,7 +32,9 @@ func (s *Composer) stopAfterDetection(ctx context.Context, w *Warning, refusal e
 		return nil
 	}
 
-	plan := func(a Answers) (*Warning, error) { return s.planWarning(ctx, w.source.About, guide.Planner{Given: a}) }
+	plan := func(a form.Answers) (*Warning, error) {
+		return s.planWarning(ctx, w.source.About, guide.Planner{Given: a})
+	}
 	kept := guide.WithoutDetails(given)
 	rest, err := plan(kept)
 	if rest.detection == nil && given.Text(schema.Observation) != "" {

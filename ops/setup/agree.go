@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/terms"
@@ -221,7 +221,7 @@ func (x *exchange) askToSign(withDirectory bool) error {
 	}
 	yes, err := x.People.Agree(fmt.Sprintf("Does %s sign %s?", x.party, what))
 	if err == nil && !yes {
-		return officer.Refuse(officer.CodeStopped, hint, "nothing is signed")
+		return fault.Refuse(fault.CodeStopped, hint, "nothing is signed")
 	}
 	return err
 }

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup/internal/parcel"
 )
@@ -54,7 +54,7 @@ func (x *exchange) takeRootKeys() error {
 		var err error
 		switch held := x.roots[hotline.Party(k.Name)]; {
 		case held == nil && !x.asksBriefly() && x.isTooLate(k):
-			err = officer.Refuse(officer.CodeStopped,
+			err = fault.Refuse(fault.CodeStopped,
 				"to complete that draft, leave the file of "+k.Name+" out of --from; for a new draft, call the other "+
 					"parties, and remove "+x.draftPath(),
 				"the key of %s has come after the draft that %s has signed", k.Name, x.party)
@@ -104,7 +104,7 @@ func (x *exchange) confirmComparison(question string) error {
 	if err != nil || same {
 		return err
 	}
-	return officer.Refuse(officer.CodeStopped, "if you have not called yet, run the same command during the call; "+
+	return fault.Refuse(fault.CodeStopped, "if you have not called yet, run the same command during the call; "+
 		"if anything differs, the file is old or was changed: tell the others, and ask for it again",
 		"not confirmed, so nothing is signed")
 }
@@ -129,7 +129,7 @@ func (x *exchange) otherKeyError(source string, k *ceremony.PublicKey) error {
 		hint += "; if " + k.Name + " has made new keys, remove " + x.pathInFolder(PublicDir, k.Name+ceremony.PublicExt) +
 			" and any draft beside it"
 	}
-	return officer.Refuse(hotline.CodeDocument, hint, "%s has another root key for %s than %s", source, k.Name, k.Fingerprint())
+	return fault.Refuse(hotline.CodeDocument, hint, "%s has another root key for %s than %s", source, k.Name, k.Fingerprint())
 }
 
 // omittedFrom returns the parties that a draft should name, and does not. A founding draft should
@@ -150,7 +150,7 @@ func (x *exchange) checkDraft(d *ceremony.ConventionDraft) (*ceremony.Documents,
 		return nil, err
 	}
 	if d.Convention.Member(x.party) != nil && !namesKey(&d.Convention, x.roots[x.party]) {
-		return nil, officer.Refuse(hotline.CodeDocument,
+		return nil, fault.Refuse(hotline.CodeDocument,
 			"if you did not ask for that, call the other parties at once; otherwise follow KEYS.md, Root key",
 			"the draft replaces the root key of %s", x.party)
 	}
@@ -161,7 +161,7 @@ func (x *exchange) checkDraft(d *ceremony.ConventionDraft) (*ceremony.Documents,
 			hint = "ask the drafter for a new one; if all have agreed on this, remove " +
 				x.pathInFolder(PublicDir, string(omitted[0])+ceremony.PublicExt)
 		}
-		return nil, officer.Refuse(hotline.CodeDocument, hint, "the draft leaves out %s", listParties(omitted))
+		return nil, fault.Refuse(hotline.CodeDocument, hint, "the draft leaves out %s", listParties(omitted))
 	}
 	return x.docs.IfSigned(d)
 }

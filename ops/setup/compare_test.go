@@ -16,7 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/quick"
@@ -58,13 +58,13 @@ func TestChangedKeysAreFound(t *testing.T) {
 	w, all := newWorld(t, 4)
 	a, b, c, d := all[0], all[1], all[2], all[3]
 	keysA, keysB, keysC, keysD := a.run(), b.run(), c.run(), d.run()
-	a.refuses(officer.CodeStopped, impostor(t, "XB"))
+	a.refuses(fault.CodeStopped, impostor(t, "XB"))
 	draft := a.run(keysB, keysC)
 
 	forged := impostor(t, "XA", keysB, keysC)
-	b.refuses(officer.CodeStopped, forged)
+	b.refuses(fault.CodeStopped, forged)
 	posing := unzip(must(os.ReadFile(w.edited(draft, func(d *ceremony.ConventionDraft) { d.Convention.Name = "Other" }))))
-	b.refuses(officer.CodeStopped, w.saved(zipOf(map[string]string{DraftFile: posing[DraftFile],
+	b.refuses(fault.CodeStopped, w.saved(zipOf(map[string]string{DraftFile: posing[DraftFile],
 		"version.json": `{"party":"XB","suite":3}`}))) // it claims to be the reader's own
 	for _, from := range [][]string{
 		{keysA, filepath.Join(forged, DraftFile)},                               // the true key beside another
@@ -89,10 +89,10 @@ func TestChangedKeysAreFound(t *testing.T) {
 	w.checkAgreed(1, all[:3])
 
 	falseD := impostor(t, "XD")
-	a.refuses(officer.CodeStopped, falseD)
+	a.refuses(fault.CodeStopped, falseD)
 	careless := a.twin()
 	must(runWithYes(t, careless.dir, Answers{From: []string{falseD}, Admit: []string{"xd"}}))
-	b.refuses(officer.CodeStopped, careless.dir)
+	b.refuses(fault.CodeStopped, careless.dir)
 	if !strings.Contains(b.screen, "as the root key of XD") {
 		t.Errorf("XB has not compared the newcomer's key:\n%s", b.screen)
 	}
@@ -107,7 +107,7 @@ func TestChangedKeysAreFound(t *testing.T) {
 func TestScriptRefusesAKeyThatItDidNotTake(t *testing.T) {
 	a, b, _ := beginTwo(t)
 	given := Answers{From: []string{a, filepath.Join(impostor(t, "XA", b), DraftFile)}}
-	if _, err := runWithYes(t, b, given); err == nil || officer.Explain(err).Code != string(hotline.CodeDocument) {
+	if _, err := runWithYes(t, b, given); err == nil || fault.Explain(err).Code != string(hotline.CodeDocument) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -122,7 +122,7 @@ func TestDrafterWithTwoDrafts(t *testing.T) {
 	b.refuses(hotline.CodeDocument, one, two)
 	b.run(one)
 	a.hash = second.hash // XA tells XC what XC expects
-	c.refuses(officer.CodeStopped, two)
+	c.refuses(fault.CodeStopped, two)
 }
 
 // Promise: a late party gets into a new draft. Only people replace the draft that they have signed,
@@ -341,7 +341,7 @@ func TestEditedDrafts(t *testing.T) {
 	w, all := newWorld(t, 2)
 	a, b := all[0], all[1]
 	draft := a.run(w.mailKeys(a, b))
-	b.refuses(officer.CodeStopped, w.edited(draft, func(d *ceremony.ConventionDraft) { d.Convention.Name = "x\nforged" }))
+	b.refuses(fault.CodeStopped, w.edited(draft, func(d *ceremony.ConventionDraft) { d.Convention.Name = "x\nforged" }))
 	if strings.Contains(b.screen, "\nforged") {
 		t.Errorf("the name begins a line:\n%s", b.screen)
 	}

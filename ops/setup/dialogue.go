@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // options is a Ceremony without its methods, so that no part of a job can start another job.
@@ -50,7 +50,7 @@ func (d *dialogue) givenAnswerOrAsk(given string, q Question) (string, error) {
 func (d *dialogue) requireConsent(text string) error {
 	yes, err := d.People.Agree(text)
 	if err == nil && !yes {
-		err = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "not confirmed")
+		err = fault.Refuse(fault.CodeStopped, "run the same command again to go on from here", "not confirmed")
 	}
 	return err
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -19,7 +19,7 @@ func (x *exchange) writeDraftIfDue() error {
 	case x.isMember():
 		return x.draftAdmission()
 	case len(x.Given.Admit) > 0 || x.Given.ValidFrom != "" && x.draft == nil:
-		return officer.Wrong("", "only a party of a complete convention admits another: leave out --admit and --valid-from")
+		return fault.Wrong("", "only a party of a complete convention admits another: leave out --admit and --valid-from")
 	case x.docs.Convention() != nil:
 		return nil
 	case x.draft == nil && len(x.otherRootKeys()) > 0:
@@ -191,9 +191,9 @@ func (x *exchange) chooseNewcomers() (chosen []*ceremony.PublicKey, err error) {
 		case members.Member(hotline.Party(name)) != nil:
 			continue
 		case i < 0:
-			return nil, officer.Wrong("admit", "the key of %s is not here: name its file with --from", name)
+			return nil, fault.Wrong("admit", "the key of %s is not here: name its file with --from", name)
 		case asked && x.draft != nil:
-			return nil, officer.Refuse(hotline.CodeBusy, "complete that first (CONVENTION.md, Two drafts)",
+			return nil, fault.Refuse(hotline.CodeBusy, "complete that first (CONVENTION.md, Two drafts)",
 				"%s cannot be admitted while version %d waits for signatures", name, members.Version)
 		case !asked && x.asksBriefly() && x.wasSetUp && x.draft == nil: // an amendment would hold up our setup
 			admit, err = x.People.Agree(fmt.Sprintf("%s is not in the convention. Does %s draft the amendment that admits it?", name, x.party))

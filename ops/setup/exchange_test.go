@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -93,7 +93,7 @@ func TestScriptStopsForALateParty(t *testing.T) {
 	a, b, _ := beginTwo(t)
 	late := impostor(t, "XC")
 	must(runWithYes(t, a, from(b)))
-	refusesScript(t, a, officer.CodeStopped, late)
+	refusesScript(t, a, fault.CodeStopped, late)
 
 	draft := filepath.Join(a, PublicDir, DraftFile)
 	if err := os.Remove(draft); err != nil {
@@ -183,7 +183,7 @@ func TestScriptRefusesASecondSignedConvention(t *testing.T) {
 	}
 	must(runWithYes(t, gaveUp, from(a)))
 	_, err := runWithYes(t, gaveUp, from(otherA))
-	if err == nil || officer.Explain(err).Code != string(hotline.CodeConvention) {
+	if err == nil || fault.Explain(err).Code != string(hotline.CodeConvention) {
 		t.Errorf("a convention that was given up: %v", err)
 	}
 	must(runWithYes(t, b, from(a)))

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -39,7 +39,7 @@ func (f *folder) openPartyFolder() error {
 		return err
 	}
 	if !there {
-		return officer.Refuse(hotline.CodeNeed, "name the folder that hotline setup made with --dir",
+		return fault.Refuse(hotline.CodeNeed, "name the folder that hotline setup made with --dir",
 			"%s is not the folder of a party: it has no %s", f.Dir, PageFile)
 	}
 	if f.directoryFile, err = ceremony.LoadPage(f.pathInFolder(PageFile)); err != nil {
@@ -50,7 +50,7 @@ func (f *folder) openPartyFolder() error {
 		return err
 	}
 	if f.ourDirectory() == nil {
-		return officer.Refuse(hotline.CodeNeed, "finish hotline setup "+strict.Shell(f.Dir)+" first",
+		return fault.Refuse(hotline.CodeNeed, "finish hotline setup "+strict.Shell(f.Dir)+" first",
 			"%s has no signed directory yet", f.party)
 	}
 	f.useCopiedGroupKeys()

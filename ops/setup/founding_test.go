@@ -20,7 +20,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
@@ -191,7 +191,7 @@ func (s *state) refuses(code hotline.Code, from ...string) {
 	s.t.Helper()
 	public := os.DirFS(filepath.Join(s.dir, PublicDir))
 	before := filesOf(public)
-	if err := s.try(from...); err == nil || officer.Explain(err).Code != string(code) {
+	if err := s.try(from...); err == nil || fault.Explain(err).Code != string(code) {
 		s.t.Fatalf("%s: got %v, want %s\n%s", s.code, err, code, s.screen)
 	}
 	if !maps.Equal(before, filesOf(public)) {

@@ -13,6 +13,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
@@ -24,7 +26,7 @@ import (
 
 // optionConflictError returns the error for an option that contradicts what is settled in a file.
 func optionConflictError(option, file, hint string) error {
-	return officer.Refuse(hotline.CodeDocument, "leave the option out; "+hint,
+	return fault.Refuse(hotline.CodeDocument, "leave the option out; "+hint,
 		"%s differs from %s, which setup does not overwrite", option, file)
 }
 
@@ -137,7 +139,7 @@ func isInsideAny(p netip.Prefix, networks map[netip.Prefix]bool) bool {
 // v, which is already drafted or signed.
 func (x *exchange) checkConventionFlags(v *hotline.Convention) error {
 	refuse := func(option, has string) error {
-		return officer.Refuse(hotline.CodeDocument,
+		return fault.Refuse(hotline.CodeDocument,
 			"leave the option out, or agree on another draft or an amendment (CONVENTION.md)",
 			"%s is for a new convention, but version %d is drafted or signed already, with %s", option, v.Version, has)
 	}
@@ -166,7 +168,7 @@ func (h *handout) checkEnvelopeAddressFlags(addressByParty map[string]string) er
 		for _, o := range h.directoryFile.Officers {
 			home := h.pathInFolder(roleNameFromPath(o.Key))
 			if settings, _, err := officer.Load(home); err != nil || !equalOrBothNone(address, settings.SendTo[party]) {
-				return optionConflictError("--send-to "+party, filepath.Join(home, officer.SettingsFile),
+				return optionConflictError("--send-to "+party, filepath.Join(home, profile.SettingsFile),
 					"write the address under [send_to] in that file of each officer")
 			}
 		}
@@ -205,7 +207,7 @@ func (p *paging) checkPagingFlags(pagingTOML table) error {
 		}
 	}
 	if len(away) == len(p.directoryFile.Nodes) {
-		return officer.Refuse(hotline.CodeDocument, "leave the option out; "+edit,
+		return fault.Refuse(hotline.CodeDocument, "leave the option out; "+edit,
 			"--wake cannot reach %s: no node's folder is on this machine", strings.Join(away, ", "))
 	}
 	if len(away) > 0 {

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/instrument"
@@ -53,7 +53,7 @@ func (j *nodeJobs) chooseConfigToCopy(preferred, given string, withoutChannels b
 	var m *nodeTemplate
 	read := func(place string) (err error) {
 		if m, err = j.readNodeTemplate(place); err == nil && len(m.cfg.Pages) == 0 && !withoutChannels {
-			err = officer.Refuse(hotline.CodeNeed, "bring "+packaged.folders+"/NAME from the machine of a node "+
+			err = fault.Refuse(hotline.CodeNeed, "bring "+packaged.folders+"/NAME from the machine of a node "+
 				"that has channels, or accept this with --without-channels",
 				"%s has no page channel, so the new node would wake no one", m.file)
 		}

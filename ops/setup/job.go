@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -120,7 +120,7 @@ func (e *editor) isJobEditSaved(j job) (bool, error) {
 	case number != fmt.Sprint(e.directoryFile.Number):
 		return false, nil
 	case name != j.name:
-		return false, officer.Refuse(officer.CodeStopped, "run it again first: "+name,
+		return false, fault.Refuse(fault.CodeStopped, "run it again first: "+name,
 			"the command that makes directory %s was interrupted", number)
 	}
 	return true, nil
@@ -176,7 +176,7 @@ func (e *editor) checkRolesStaffed() error {
 	if len(gaps) == 0 {
 		return nil
 	}
-	return officer.Refuse(hotline.CodeDocument,
+	return fault.Refuse(hotline.CodeDocument,
 		"first give the role to another officer with hotline officer add; if you mean it, give --lock-out",
 		"nothing was signed: afterwards %s", strings.Join(gaps, ", and "))
 }

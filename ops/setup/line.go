@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/announce"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // testLines sends a TEST from an operator to each other party.
@@ -62,12 +63,12 @@ func (l *launch) testLines(ctx context.Context, r *Result) error {
 		command := fmt.Sprintf("hotline --home %s line %s --test", strict.Shell(home), p)
 		err := l.testLine(ctx, s, p, r)
 		if hotline.CodeOf(err) == hotline.CodeConvention { // we do not take part yet
-			l.People.Tell("    No line is tested: %s.", officer.Explain(err).Text)
+			l.People.Tell("    No line is tested: %s.", fault.Explain(err).Text)
 			l.advise("From that day on, test the line:", command)
 			return nil
 		}
 		if err != nil {
-			r.Waits = officer.Explain(err).Text + "."
+			r.Waits = fault.Explain(err).Text + "."
 			l.advise(fmt.Sprintf("When %s runs, test the line:", p), command)
 		}
 	}

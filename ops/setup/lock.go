@@ -6,7 +6,7 @@ import (
 	"io/fs"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 var errLocked = errors.New("locked")
@@ -18,7 +18,7 @@ func lockFolder(dir string, tell func(format string, args ...any)) (unlock func(
 	case err == nil:
 		return unlock, nil
 	case errors.Is(err, errLocked):
-		return nil, officer.Refuse(hotline.CodeBusy,
+		return nil, fault.Refuse(hotline.CodeBusy,
 			"finish it, or leave it with Ctrl-C: it may wait at a question in another terminal; then run this one again",
 			"another command is at work in the folder %s", dir)
 	case !errors.Is(err, fs.ErrNotExist): // the caller knows best how to refuse a missing folder

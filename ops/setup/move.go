@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -49,7 +49,7 @@ func (j *nodeJobs) moveNodes(moves []string) (*Changed, error) {
 
 func parseMoves(moves []string) (map[string]netip.AddrPort, error) {
 	if len(moves) == 0 {
-		return nil, officer.Wrong("move", "it names no node: write NODE=IP:PORT")
+		return nil, fault.Wrong("move", "it names no node: write NODE=IP:PORT")
 	}
 	addresses := map[string]netip.AddrPort{}
 	for _, move := range moves {
@@ -58,11 +58,11 @@ func parseMoves(moves []string) (map[string]netip.AddrPort, error) {
 		addr, err := parseNodeAddress(text)
 		switch {
 		case text == "":
-			return nil, officer.Wrong("move", "%q lacks the node or its address: write NODE=IP:PORT", move)
+			return nil, fault.Wrong("move", "%q lacks the node or its address: write NODE=IP:PORT", move)
 		case err != nil:
-			return nil, officer.Wrong("move", "%v", err)
+			return nil, fault.Wrong("move", "%v", err)
 		case addresses[node].IsValid():
-			return nil, officer.Wrong("move", "%s is named twice: give it one address", node)
+			return nil, fault.Wrong("move", "%s is named twice: give it one address", node)
 		}
 		addresses[node] = addr
 	}
@@ -91,7 +91,7 @@ func (j *nodeJobs) checkMoves() error {
 	holders := map[string]string{}
 	for _, n := range next.Nodes {
 		if other := holders[n.Addr]; other != "" {
-			return officer.Wrong("move", "%s and %s would both have %s: give each its own address", other, n.Name, n.Addr)
+			return fault.Wrong("move", "%s and %s would both have %s: give each its own address", other, n.Name, n.Addr)
 		}
 		holders[n.Addr] = n.Name
 	}

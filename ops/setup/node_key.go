@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -20,9 +20,9 @@ func (j *keyJobs) makeNextKeysWithNodeKey() error {
 	nodes := j.ourDirectory().Nodes
 	switch {
 	case len(nodes) == 0:
-		return officer.Refuse(hotline.CodeNeed, "leave out --node-key", "%s has no nodes", j.party)
+		return fault.Refuse(hotline.CodeNeed, "leave out --node-key", "%s has no nodes", j.party)
 	case len(nodes) > 1 || len(j.directoryFile.Nodes) != 1:
-		return officer.Refuse(hotline.CodeNeed,
+		return fault.Refuse(hotline.CodeNeed,
 			"run hotline node replace for each exposed node, one at a time, then this command without --node-key",
 			"%s has several nodes, which would lose each other if their keys changed at once", j.party)
 	}

@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -40,7 +41,7 @@ func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, err
 	name = strict.Party(name)
 	edit := func() error {
 		if err := j.maker.checkOfficers(nameAndRoles); err != nil {
-			return officer.Wrong("", "%v", err)
+			return fault.Wrong("", "%v", err)
 		}
 		roles, seat, err := ceremony.ParseDuties(duties)
 		if err != nil {
@@ -60,7 +61,7 @@ func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, err
 				return err
 			}
 			if j.ourDirectory().Officer(k.Signing.ID()) == nil {
-				return officer.Refuse(hotline.CodeDuplicate, "run hotline officer renew "+name+" --public FILE",
+				return fault.Refuse(hotline.CodeDuplicate, "run hotline officer renew "+name+" --public FILE",
 					"%s is listed already, with another key", name)
 			}
 		}
@@ -92,7 +93,7 @@ func (j *officerJobs) refuseKeyOverwrite(officerName, publicKeyPath string) erro
 	if there, err := exists(file); err != nil || !there || publicKeyPath != "" {
 		return err
 	}
-	return officer.Refuse(hotline.CodeDuplicate, "to list that key again, add --public "+strict.Shell(file)+
+	return fault.Refuse(hotline.CodeDuplicate, "to list that key again, add --public "+strict.Shell(file)+
 		"; for a new key, move the folder away first", "%s holds a key of %s already",
 		j.pathInFolder(officerName), officerName)
 }
@@ -174,10 +175,10 @@ func (j *officerJobs) renewOfficerKeys(request Renewal) error {
 	if request.Until != "" {
 		t, err := ceremony.ParseTime(request.Until)
 		if err != nil {
-			return officer.Wrong("until", "%v", err)
+			return fault.Wrong("until", "%v", err)
 		}
 		if until = t.Std(); !until.After(j.Now()) {
-			return officer.Wrong("until", "%s is past by this machine's clock, which says %s", formatTime(t),
+			return fault.Wrong("until", "%s is past by this machine's clock, which says %s", formatTime(t),
 				formatTime(j.currentTime()))
 		}
 	}
@@ -200,7 +201,7 @@ func (j *officerJobs) renewOfficerKeys(request Renewal) error {
 				return err
 			}
 		case !o.Revoked.IsZero():
-			return officer.Refuse(hotline.CodeRevoked, "add --new-key", "the key of %s is revoked", name)
+			return fault.Refuse(hotline.CodeRevoked, "add --new-key", "the key of %s is revoked", name)
 		case was != nil:
 			// The default never shortens a key, and a second run on the same day changes nothing.
 			if request.Until != "" || until.Sub(was.Until.Std()) > 24*time.Hour {
@@ -239,7 +240,7 @@ func (j *officerJobs) unknownOfficerError(name string) error {
 	for _, o := range j.directoryFile.Officers {
 		names = append(names, roleNameFromPath(o.Key))
 	}
-	return officer.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "),
+	return fault.Refuse(hotline.CodeNotFound, "name one of "+strings.Join(names, ", "),
 		"%s has no officer %s", j.party, name)
 }
 
@@ -363,7 +364,7 @@ func (j *officerJobs) officerFolderHandoverSteps(officerName string) []Step {
 	text := "After the import, give the folder " + j.pathInFolder(officerName) + " to that officer, and keep no copy."
 	if held, err := homeHasKey(j.pathInFolder(officerName)); err != nil || !held {
 		text += " The officer puts their own key into it as " + officerName + ceremony.KeyExt +
-			", or names its location in " + officer.SettingsFile + "."
+			", or names its location in " + profile.SettingsFile + "."
 	}
 	if !j.cannotAnswerPages(officerName) {
 		text += " The officer installs it with hotline console " + officerName + "."

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup/internal/parcel"
@@ -98,7 +98,7 @@ func (x *exchange) findParcels(from string) error {
 		if len(search.Deep) > 0 {
 			return errSetAside(search.Deep[0])
 		}
-		return officer.Refuse(hotline.CodeMalformed,
+		return fault.Refuse(hotline.CodeMalformed,
 			"save the attachment of the mail, and name that ZIP file or its folder; unpack any other kind of archive first",
 			"%s holds no file of another party", from)
 	}
@@ -167,7 +167,7 @@ func (x *exchange) checkKeysHaveArrived() error {
 		if sender == "" || !p.HasOnlyKeys() || slices.ContainsFunc(append(x.rootKeys(), x.receivedKeys()...), isSenders) {
 			continue
 		}
-		return officer.Refuse(hotline.CodeNeed,
+		return fault.Refuse(hotline.CodeNeed,
 			"name the ZIP file as it came; if that fails too, ask for the key on a stick, or renamed to end in .txt, "+
 				"and add it with --from under its old name",
 			"%s lacks %s%s, which a mail filter may have removed", p.Path, sender, ceremony.PublicExt)
@@ -186,7 +186,7 @@ func (x *exchange) checkNoKeysInDoubt() error {
 }
 
 func errSetAside(p *parcel.Parcel) error {
-	return officer.Refuse(officer.CodeStopped, "name the file of each party with a --from of its own",
+	return fault.Refuse(fault.CodeStopped, "name the file of each party with a --from of its own",
 		"%s lies deep in the folder, and nobody can be asked whether it counts", p.Path)
 }
 
@@ -231,7 +231,7 @@ func (x *exchange) takeDocuments() error {
 		if beforeUs || !x.notes.signedAnother(v.Version, v.Hash) {
 			continue
 		}
-		return officer.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
+		return fault.Refuse(hotline.CodeConvention, "call the other parties (CONVENTION.md, Two drafts)",
 			"version %d arrived complete with the hash %s, but the draft that %s signed last has %s",
 			v.Version, v.Hash, x.party, x.notes.SignedHash)
 	}
@@ -272,7 +272,7 @@ func (x *exchange) takeDraft() error {
 			case isSameDraft(d, other):
 				err = mergeSignatures(other, d)
 			default:
-				return officer.Refuse(hotline.CodeDocument, "ask the drafter which one counts, and name only that file",
+				return fault.Refuse(hotline.CodeDocument, "ask the drafter which one counts, and name only that file",
 					"the drafts in %s and %s differ", source.Path, p.Path)
 			}
 			if err != nil {
@@ -291,7 +291,7 @@ func (x *exchange) takeDraft() error {
 		return err
 	}
 	if !x.mustSign(other) && !x.hasSigned(other) {
-		return officer.Refuse(hotline.CodeNotOwed, "to read it, unpack it and run hotline convention show "+DraftFile,
+		return fault.Refuse(hotline.CodeNotOwed, "to read it, unpack it and run hotline convention show "+DraftFile,
 			"the draft in %s needs no signature of %s", source.Path, x.party)
 	}
 	x.replaced, x.draft = x.draft, other
@@ -311,7 +311,7 @@ func (x *exchange) checkOvertaken(d *ceremony.ConventionDraft) error {
 	if err != nil || v.Hash == hashOf(d) || d.Issued <= st.Header.Issued || x.notes.gaveUp(d) || x.hasSigned(d) {
 		return err
 	}
-	return officer.Refuse(hotline.CodeConvention,
+	return fault.Refuse(hotline.CodeConvention,
 		"call the sender (CONVENTION.md, Two drafts); if that draft was given up, leave its file out",
 		"a later draft of version %d has arrived, but %s has completed another, and cannot change that", v.Version, x.party)
 }

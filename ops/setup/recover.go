@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -67,7 +67,7 @@ func (j *recoveryJobs) catchUpWithRecovery(r *recovery.Record, file string) erro
 		return err
 	}
 	if r.Party != j.party {
-		return officer.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
+		return fault.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
 			"the file is about %s, not %s", r.Party, j.party)
 	}
 	known := new(ceremony.Documents)
@@ -76,7 +76,7 @@ func (j *recoveryJobs) catchUpWithRecovery(r *recovery.Record, file string) erro
 		err = cmp.Or(err, known.Add(raw))
 	}
 	if err != nil {
-		return officer.Refuse(hotline.CodeDocument, "carry the file here again", "a document in %s: %v", file, err)
+		return fault.Refuse(hotline.CodeDocument, "carry the file here again", "a document in %s: %v", file, err)
 	}
 	newest := known.Directory(j.party)
 	if newest == nil || len(known.Conventions) <= len(j.docs.Conventions) &&
@@ -104,7 +104,7 @@ func (j *recoveryJobs) closeLostGeneration(r *recovery.Record, confirmedAbsent [
 	case recovery.Opened:
 		return errNoChange
 	case recovery.Resumed:
-		return officer.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "the log can go on")
+		return fault.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "the log can go on")
 	}
 	j.People.Tell("    %s: %v.", j.party, r)
 	if err := j.confirmAbsentParties(r.Absent, confirmedAbsent); err != nil {
@@ -192,12 +192,12 @@ func (j *recoveryJobs) largestVerifiedHead(r *recovery.Record) (*recovery.Head, 
 	held := j.ourDirectory()
 	switch {
 	case r.Generation != held.Generation && r.Generation+1 != held.Generation:
-		return nil, officer.Refuse(hotline.CodeOldNumber,
+		return nil, fault.Refuse(hotline.CodeOldNumber,
 			"use the newest file of hotlined recover, and the newest folder of the party",
 			"the file is about generation %d, but directory %d has generation %d", r.Generation,
 			held.Number, held.Generation)
 	case r.LargestHead() == nil:
-		return nil, officer.Refuse(hotline.CodeNeed, "run hotlined recover on the node again",
+		return nil, fault.Refuse(hotline.CodeNeed, "run hotlined recover on the node again",
 			"no head of generation %d is proven, so there is none to close it at", r.Generation)
 	}
 	var log []keys.Public
@@ -207,7 +207,7 @@ func (j *recoveryJobs) largestVerifiedHead(r *recovery.Record) (*recovery.Head, 
 	log = slices.Compact(log)
 	for _, h := range r.SignedHeads() {
 		if err := h.Verify(j.party, j.docs.Convention().ID, log); err != nil {
-			return nil, officer.Refuse(hotline.CodeBadSignature,
+			return nil, fault.Refuse(hotline.CodeBadSignature,
 				"use the newest folder, or run hotline directory update with the folder documents of the node; "+
 					"if no key was rotated, carry the file here again",
 				"no log key in this folder has signed the head of %d entries: the keys of %s may have been rotated "+
@@ -222,13 +222,13 @@ func (j *recoveryJobs) largestVerifiedHead(r *recovery.Record) (*recovery.Head, 
 func (j *recoveryJobs) confirmAbsentParties(absent, confirmed []hotline.Party) error {
 	for _, p := range confirmed {
 		if !slices.Contains(absent, p) {
-			return officer.Refuse(hotline.CodeNotFound, "leave out this --absent",
+			return fault.Refuse(hotline.CodeNotFound, "leave out this --absent",
 				"%q is not a party whose answer is missing", p)
 		}
 	}
 	for _, p := range absent {
 		if !slices.Contains(confirmed, p) {
-			return officer.Refuse(hotline.CodeNeed,
+			return fault.Refuse(hotline.CodeNeed,
 				fmt.Sprintf("run hotlined recover again when it is back, or confirm its absence with --absent %s", p),
 				"%s has not said which head of the log it holds", p)
 		}

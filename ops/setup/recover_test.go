@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/testnet/quick"
@@ -65,7 +65,7 @@ func TestCloseLog(t *testing.T) {
 		}
 		c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 		_, err := c.CloseLog(file, step.absent)
-		if err != nil && officer.Explain(err).Code != string(step.code) || err == nil && step.code != "" {
+		if err != nil && fault.Explain(err).Code != string(step.code) || err == nil && step.code != "" {
 			t.Errorf("%s: %v, want %q", step.name, err, step.code)
 		}
 		d := opened(t, a).ourDirectory()
@@ -108,7 +108,7 @@ func TestCloseLogInAnOldFolder(t *testing.T) {
 		return c.CloseLog(file, nil)
 	}
 	_, err = closeLog(&Ceremony{Dir: old, People: &fakePeople{t: t}, Now: time.Now})
-	if err == nil || !strings.Contains(officer.Explain(err).Next, "hotline directory update") {
+	if err == nil || !strings.Contains(fault.Explain(err).Next, "hotline directory update") {
 		t.Errorf("with a file that has no documents: %v", err)
 	}
 

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -54,7 +54,7 @@ func (j *nodeJobs) replaceNodeInDraft(r Replacement) error {
 		return j.alreadyReplacedError(r)
 	}
 	if len(held.Nodes) == 1 {
-		return officer.Refuse(hotline.CodeNeed,
+		return fault.Refuse(hotline.CodeNeed,
 			"move its folder and data to the new machine, or restore a backup there (MACHINES.md, Replace a machine); "+
 				"if its disk is in other hands, run hotline key rotate --node-key",
 			"%s is the only node of %s, so a new node has no group to copy the log from", r.Node, j.party)
@@ -98,7 +98,7 @@ func (j *nodeJobs) alreadyReplacedError(r Replacement) error {
 		return j.unknownNodeError(r.Node)
 	}
 	if given, _ := netip.ParseAddrPort(withDefaultPort(r.Address)); r.Address != "" && given.String() != next.Addr {
-		return officer.Refuse(hotline.CodeNotFound, "for another address run hotline node replace "+next.Name,
+		return fault.Refuse(hotline.CodeNotFound, "for another address run hotline node replace "+next.Name,
 			"%s was already replaced by %s at %s", r.Node, next.Name, next.Addr)
 	}
 	j.People.Tell("%s was already replaced by %s, whose settings stay as they are.", r.Node, next.Name)
@@ -111,7 +111,7 @@ func (j *nodeJobs) unknownNodeError(name string) error {
 	for _, n := range held.Nodes {
 		names = append(names, n.Name)
 	}
-	return officer.Refuse(hotline.CodeNotFound, "name one of its nodes: "+cmp.Or(strings.Join(names, ", "), none),
+	return fault.Refuse(hotline.CodeNotFound, "name one of its nodes: "+cmp.Or(strings.Join(names, ", "), none),
 		"directory %d of %s has no node %s", held.Number, j.party, name)
 }
 

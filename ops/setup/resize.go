@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Addition describes the machines that join a group.
@@ -46,17 +46,17 @@ func parseNewAddresses(given []string) (addresses []netip.AddrPort, err error) {
 	for _, text := range splitList(strings.Join(given, " ")) {
 		addr, err := parseNodeAddress(text)
 		if err != nil {
-			return nil, officer.Wrong("", "%v", err)
+			return nil, fault.Wrong("", "%v", err)
 		}
 		addr = netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port()) // or one machine could be listed twice
 		if seen[addr] {
-			return nil, officer.Wrong("", "%s is named twice: give each node its own address", addr)
+			return nil, fault.Wrong("", "%s is named twice: give each node its own address", addr)
 		}
 		seen[addr] = true
 		addresses = append(addresses, addr)
 	}
 	if len(addresses) == 0 {
-		return nil, officer.Wrong("", "no address is named: write IP:port for each new machine")
+		return nil, fault.Wrong("", "no address is named: write IP:port for each new machine")
 	}
 	return addresses, nil
 }
@@ -74,7 +74,7 @@ func nodeAt(d *hotline.SignedDirectory, addr netip.AddrPort) *hotline.Node {
 func (j *nodeJobs) addNodesToDraft(addresses []netip.AddrPort, a Addition) error {
 	held := j.ourDirectory()
 	if !held.KeepsLog() {
-		return officer.Refuse(hotline.CodeNeed, "open a log first, as the comment on post in "+PageFile+" says",
+		return fault.Refuse(hotline.CodeNeed, "open a log first, as the comment on post in "+PageFile+" says",
 			"%s has no nodes, so a new node has no group to join", j.party)
 	}
 	var fresh []netip.AddrPort
@@ -94,7 +94,7 @@ func (j *nodeJobs) addNodesToDraft(addresses []netip.AddrPort, a Addition) error
 	}
 	size := len(j.directoryFile.Nodes) + len(fresh)
 	if size > hotline.MaxNodes {
-		return officer.Refuse(hotline.CodeDocument, "name fewer addresses; to change a machine, run hotline node replace",
+		return fault.Refuse(hotline.CodeDocument, "name fewer addresses; to change a machine, run hotline node replace",
 			"%s would have %d nodes, and a group has at most %d", j.party, size, hotline.MaxNodes)
 	}
 	model, err := j.chooseConfigToCopy(held.Nodes[0].Name, a.Settings, a.WithoutChannels)
@@ -210,7 +210,7 @@ func (j *nodeJobs) removeNodeFromDraft(name string) error {
 		j.People.Tell("    %s has left the directory already, so nothing changes.", name)
 		return errNoChange
 	case len(held.Nodes) == 1:
-		return officer.Refuse(hotline.CodeNeed, "first add another with hotline node add",
+		return fault.Refuse(hotline.CodeNeed, "first add another with hotline node add",
 			"%s is the last node of %s, and holds its log", name, j.party)
 	}
 	if err := j.dropNodeFromDraft(name); err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/greedy"
@@ -99,7 +99,7 @@ func TestNodesAreRemovedButNeverTheLast(t *testing.T) {
 		}
 	}
 	for node, code := range map[string]hotline.Code{"XB-2": hotline.CodeNeed, "XB-9": hotline.CodeNotFound} {
-		if _, err := staying(t, b, Answers{}).RemoveNode(node); err == nil || officer.Explain(err).Code != string(code) {
+		if _, err := staying(t, b, Answers{}).RemoveNode(node); err == nil || fault.Explain(err).Code != string(code) {
 			t.Errorf("removing %s: %v, want %s", node, err, code)
 		}
 	}
@@ -140,7 +140,7 @@ func TestAdditionGoesOnAfterSigning(t *testing.T) {
 		t.Fatal("the job was not cut off")
 	}
 	if _, err := staying(t, b, Answers{}).RemoveNode("XB-1"); err == nil ||
-		!strings.Contains(officer.Explain(err).Next, "hotline node add 192.0.2.7:4870 192.0.2.8:4870") {
+		!strings.Contains(fault.Explain(err).Next, "hotline node add 192.0.2.7:4870 192.0.2.8:4870") {
 		t.Errorf("another job meanwhile: %v", err)
 	}
 	if err := os.Remove(obstacle); err != nil {
@@ -220,7 +220,7 @@ func TestManyAddressesAreRefusedCheaply(t *testing.T) {
 	greedy.Within(t, "node add", func() {
 		c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now}
 		_, err := c.AddNodes(Addition{Addresses: addresses})
-		if err == nil || officer.Explain(err).Code != string(hotline.CodeDocument) {
+		if err == nil || fault.Explain(err).Code != string(hotline.CodeDocument) {
 			t.Errorf("got %v", err)
 		}
 	})

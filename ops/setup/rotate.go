@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -95,7 +95,7 @@ func (j *keyJobs) makeNextKeys() error {
 	file := j.pathInFolder(ceremony.GroupDir, passphraseFile)
 	if there, err := exists(file); err != nil || !there {
 		// Do not generate a missing passphrase: the nodes use the existing one.
-		return errors.Join(err, officer.Refuse(hotline.CodeNeed,
+		return errors.Join(err, fault.Refuse(hotline.CodeNeed,
 			"copy the file passphrase from the folder of a node to there",
 			"%s is missing", file))
 	}
@@ -126,7 +126,7 @@ func (j *keyJobs) makeNextKeys() error {
 func (j *keyJobs) findRetiredKey(directoryNumber uint64) (retiredKey, error) {
 	newest := j.ourDirectory()
 	if !newest.KeepsLog() {
-		return retiredKey{}, officer.Refuse(hotline.CodeDocument,
+		return retiredKey{}, fault.Refuse(hotline.CodeDocument,
 			"to erase old bodies, remove the key's files from the officers' homes yourself",
 			"%s keeps no log, so nothing can tell whether the key is still needed, or record its destruction", j.party)
 	}
@@ -146,7 +146,7 @@ func (j *keyJobs) findRetiredKey(directoryNumber uint64) (retiredKey, error) {
 	if len(choices) == 0 {
 		next = "replace the key first with hotline key rotate"
 	}
-	return retiredKey{}, officer.Refuse(hotline.CodeDocument, next, "directory %d of %s names no retired sealing key",
+	return retiredKey{}, fault.Refuse(hotline.CodeDocument, next, "directory %d of %s names no retired sealing key",
 		directoryNumber, j.party)
 }
 
@@ -195,7 +195,7 @@ func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, err
 		return nil, err
 	}
 	if !j.ourDirectory().Destroys(k.id) {
-		return nil, officer.Refuse(hotline.CodeNeed, "run the command without --finish first",
+		return nil, fault.Refuse(hotline.CodeNeed, "run the command without --finish first",
 			"no directory orders the key %x destroyed", k.id[:8])
 	}
 	own := j.docs.Of(j.party)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/quick"
 )
@@ -18,7 +18,7 @@ func refusesScript(t *testing.T, dir string, code hotline.Code, from ...string) 
 	t.Helper()
 	public := os.DirFS(filepath.Join(dir, PublicDir))
 	before := filesOf(public)
-	if _, err := runWithYes(t, dir, Answers{From: from}); err == nil || officer.Explain(err).Code != string(code) {
+	if _, err := runWithYes(t, dir, Answers{From: from}); err == nil || fault.Explain(err).Code != string(code) {
 		t.Errorf("a script got %v, want %s", err, code)
 	} else if !maps.Equal(before, filesOf(public)) {
 		t.Error("a script has kept something of what it refused")

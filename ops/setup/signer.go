@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -204,7 +204,7 @@ func (s *signer) sign(d *hotline.Directory, docs *ceremony.Documents) (*hotline.
 	}
 	signed, err := ceremony.SignDirectory(d, docs, root)
 	if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeExtraAuthor {
-		return nil, officer.Refuse(r.Code, "name the right key with --root-key", "%s: %s", s.rootKeyPath(), r.Text)
+		return nil, fault.Refuse(r.Code, "name the right key with --root-key", "%s: %s", s.rootKeyPath(), r.Text)
 	}
 	return signed, err
 }
@@ -219,7 +219,7 @@ func (s *signer) rejectEditWithOldNumber(held *hotline.SignedDirectory) error {
 	if slices.Equal(describeNodesAndOfficers(page), describeNodesAndOfficers(&held.Directory)) {
 		return nil
 	}
-	return officer.Refuse(hotline.CodeOldNumber,
+	return fault.Refuse(hotline.CodeOldNumber,
 		fmt.Sprintf("write number = %d in the file, and run the same command again", held.Number+1),
 		"%s was changed, but directory %d is signed already", s.pathInFolder(PageFile), held.Number)
 }

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/datadir"
 	"example.org/hotline/ops/party/instrument"
@@ -161,7 +161,7 @@ func findDaemon() (string, error) {
 	return path, nil
 }
 
-var errStartInterrupted = officer.Refuse(officer.CodeStopped, "run the same command again", "the start was interrupted")
+var errStartInterrupted = fault.Refuse(fault.CodeStopped, "run the same command again", "the start was interrupted")
 
 // checkFolderAndInitGroup has hotlined check the folder and, if requested, declare a new group.
 func (n *Node) checkFolderAndInitGroup(ctx context.Context, dir string) error {

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -37,7 +37,7 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 		err = fmt.Errorf("%s holds no directory of %s", from, j.party)
 	}
 	if err != nil {
-		return nil, officer.Refuse(hotline.CodeDocument, "name a copy of the folder accepted from a node's data directory",
+		return nil, fault.Refuse(hotline.CodeDocument, "name a copy of the folder accepted from a node's data directory",
 			"%v", err)
 	}
 	changes, err := j.followGroup(accepted, "Is "+from+" a copy of today, and shall "+PageFile+" follow it?")
@@ -195,7 +195,7 @@ func (j *recoveryJobs) findOrRebuildGroupFolder(attic string) (string, error) {
 		return dir, nil
 	}
 	if !d.KeepsLog() {
-		return "", officer.Refuse(hotline.CodeNeed, "copy "+set+" from the folder in which the key was rotated",
+		return "", fault.Refuse(hotline.CodeNeed, "copy "+set+" from the folder in which the key was rotated",
 			"the sealing key of directory %d is not in this folder", d.Number)
 	}
 	if err := j.moveAside(set, attic); err != nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/quick"
 )
@@ -141,7 +141,7 @@ func (consenting) Agree(string) (bool, error) { return true, nil }
 func TestJobWithAnotherRootKey(t *testing.T) {
 	a, b := setUp(t, false)
 	_, err := staying(t, a, Answers{RootKey: filepath.Join(b, ceremony.RootKeyFile)}).AddOfficer("XA-L2=liaison", "")
-	if err == nil || !strings.Contains(officer.Explain(err).Next, "--root-key") {
+	if err == nil || !strings.Contains(fault.Explain(err).Next, "--root-key") {
 		t.Errorf("the job ends with %v", err)
 	}
 }

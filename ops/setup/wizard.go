@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -167,7 +167,7 @@ func (w *wizard) checkNotInsideAParty() error {
 		if public, _ := exists(filepath.Join(dir, PublicDir)); noKey != nil || !public {
 			continue
 		}
-		return officer.Refuse(hotline.CodeDuplicate,
+		return fault.Refuse(hotline.CodeDuplicate,
 			"to go on with "+root.Name+", run hotline setup "+strict.Shell(dir)+"; a new party needs a folder outside it",
 			"%s would be a new party inside the folder of %s", w.Dir, root.Name)
 	}

@@ -14,7 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/testnet/network"
 )
 
@@ -163,7 +163,7 @@ func moveDesksBehind(p *network.Party, lines *network.UDPProxies) error {
 		list = append(list, fmt.Sprintf("%q", n.Name+"="+addr))
 	}
 	for _, o := range p.Officers {
-		path := filepath.Join(o.Home, officer.SettingsFile)
+		path := filepath.Join(o.Home, profile.SettingsFile)
 		settings, err := os.ReadFile(path)
 		if err != nil {
 			return err

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
@@ -195,7 +196,7 @@ func (c *crawl) checkLogs() {
 	kinds := map[string]int{}
 	for _, p := range c.net.Parties {
 		s := c.session(string(p.Code) + "-L1")
-		list, err := s.Connection().List(c.Context(), new(officer.Filter), 10_000, 0)
+		list, err := s.Connection().List(c.Context(), new(group.Filter), 10_000, 0)
 		c.must(err)
 		for _, it := range list.Items {
 			if it.From != p.Code {

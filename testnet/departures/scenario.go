@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/network"
 )
@@ -213,7 +213,7 @@ func (d *scenario) playOfflineParty(ctx context.Context) error {
 	if err != nil || len(list) != 1 || list[0].Result != view.EnvelopeTaken {
 		return errors.Join(err, fmt.Errorf("the acknowledgement of XD has the result %+v", list))
 	}
-	_, err = xd.Signer().Deliver(ctx, &officer.Message{Kind: hotline.KindText, Status: hotline.Actual,
+	_, err = xd.Signer().Deliver(ctx, &compose.Message{Kind: hotline.KindText, Status: hotline.Actual,
 		Precedence: hotline.Routine, To: []hotline.Party{d.xa.Code},
 		Body: &hotline.Note{Text: "We look at it."}})
 	return err

@@ -11,6 +11,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/world"
 )
@@ -116,9 +119,9 @@ func (n *night) as(p *world.Party, post, what string, do func(*atDesk) error) {
 	if err == nil || errors.Is(err, errNothingToDo) {
 		return
 	}
-	f := officer.Explain(err)
+	f := fault.Explain(err)
 	n.note("%s fails to %s: %s: %s", p.Name(post), what, f.Code, f.Text)
-	if f.Effect == officer.Unreachable || f.Effect == officer.Unknown || f.Code == string(hotline.CodeInternal) {
+	if f.Effect == fault.Unreachable || f.Effect == fault.Unknown || f.Code == string(hotline.CodeInternal) {
 		n.T.Fatalf("%s has a leader, but %s cannot %s: %v", p.Code, post, what, err)
 	}
 }
@@ -175,15 +178,15 @@ func (n *night) endDraft(id hotline.ID) {
 }
 
 // write sends a statement of a kind as an officer who may sign it.
-func (n *night) write(p *world.Party, kind hotline.Kind, subject string, given officer.Answers) {
+func (n *night) write(p *world.Party, kind hotline.Kind, subject string, given form.Answers) {
 	n.as(p, pick(n.World, postsOf(kind.Rules().Authors[0]...)...), "write "+kind.String(), func(d *atDesk) error {
-		return d.sendForm(officer.FormOf(kind), subject, given)
+		return d.sendForm(form.Of(kind), subject, given)
 	})
 }
 
 // writeAnyKind draws from the table of kinds, until it finds one that the party can write now.
 func (n *night) writeAnyKind(p *world.Party) {
-	kinds := slices.DeleteFunc(hotline.Kinds(), func(r *hotline.Rules) bool { return officer.FormOf(r.Kind) == nil })
+	kinds := slices.DeleteFunc(hotline.Kinds(), func(r *hotline.Rules) bool { return form.Of(r.Kind) == nil })
 	for tries, before := 0, len(n.story); tries < 4 && len(n.story) == before; tries++ {
 		n.write(p, pick(n.World, kinds...).Kind, "", nil)
 	}
@@ -227,7 +230,7 @@ func (n *night) writeAheadOfCase(p *world.Party) {
 	third := n.peerOf(p, opener)
 	n.cut(opener, n.faultEnd(), third)
 	before := len(n.sent)
-	n.write(opener, hotline.KindInformation, "", officer.Answers{"to": {string(p.Code), string(third.Code)},
+	n.write(opener, hotline.KindInformation, "", form.Answers{"to": {string(p.Code), string(third.Code)},
 		"precedence": {"ROUTINE"}})
 	if len(n.sent) > before {
 		time.Sleep(time.Second)
@@ -237,7 +240,7 @@ func (n *night) writeAheadOfCase(p *world.Party) {
 
 func (n *night) writeInCase(p, to *world.Party, of *hotline.Statement) {
 	n.write(p, pick(n.World, hotline.KindText, hotline.KindText, hotline.KindInformation), "",
-		officer.Answers{"to": {string(to.Code)}, "case": {of.ID.String()}, "status": {of.Header.Status.String()}})
+		form.Answers{"to": {string(to.Code)}, "case": {of.ID.String()}, "status": {of.Header.Status.String()}})
 }
 
 // writeUnreadable sends a text that its addressee cannot decode, as a faulty program would.
@@ -264,7 +267,7 @@ func (n *night) flood(p *world.Party) {
 		count := 7 + n.Roll(10)
 		n.note("%s floods %s with %d %s %s texts", p.Code, to.Code, count, status, precedence)
 		for i := range count {
-			m, err := d.Composer().Fill(d.ctx, officer.FormOf(hotline.KindText), "", officer.Answers{"to": {string(to.Code)},
+			m, err := d.Composer().Fill(d.ctx, form.Of(hotline.KindText), "", form.Answers{"to": {string(to.Code)},
 				"status": {status.String()}, "precedence": {precedence.String()}, "text": {fmt.Sprint("Notice ", i)}})
 			if err == nil {
 				_, err = d.Signer().Deliver(d.ctx, m)
@@ -306,7 +309,7 @@ func (d *atDesk) take(peer hotline.Party) error {
 }
 
 func unlessNotOwed(err error) error {
-	if officer.Explain(err).Code == string(hotline.CodeNotOwed) {
+	if fault.Explain(err).Code == string(hotline.CodeNotOwed) {
 		return errNothingToDo
 	}
 	return err
@@ -340,7 +343,7 @@ func (d *atDesk) doTask(t view.Task) error {
 	case view.Telephone:
 		return d.take(t.Peer)
 	case view.FillForm:
-		return d.sendForm(officer.FormOf(t.Form), t.Subject.String(), nil)
+		return d.sendForm(form.Of(t.Form), t.Subject.String(), nil)
 	}
 	return errNothingToDo
 }
@@ -442,7 +445,7 @@ func (n *night) setRota(p *world.Party) {
 		Rotas: []hotline.Rota{rota("liaisons", hotline.Liaison), rota("operators", hotline.Operator)},
 		Owing: rungs(500, "operators"), Receiving: rungs(0, "liaisons")}
 	n.as(p, "A1", "submit a ladder", func(d *atDesk) error {
-		_, err := d.Signer().Deliver(d.ctx, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
+		_, err := d.Signer().Deliver(d.ctx, &compose.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
 			Precedence: hotline.Routine, Body: l})
 		if err == nil {
 			note.since = n.Now()

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,12 +25,12 @@ func TestAttachedLogIsSearchedForVictims(t *testing.T) {
 		ctx, x, reader := context.Background(), s.ours(), s.Parties[1]
 		source := s.newAddress(s.us, false)
 		theirs, third := s.newAddress(reader, false), s.newAddress(s.Parties[2], false)
-		x.last(x.warn("", officer.Answers{"observation": {s.logLine(source, third)}}))
-		alert := x.last(x.warn("", officer.Answers{"observation": {s.logLine(source, theirs)}}))
+		x.last(x.warn("", form.Answers{"observation": {s.logLine(source, third)}}))
+		alert := x.last(x.warn("", form.Answers{"observation": {s.logLine(source, theirs)}}))
 
 		attach := func(content string) *officer.Act {
-			a := with(evidence, officer.Answers{"attached": {s.writeFile(content)}, "releaser": {"XA-R1"}})
-			act, err := s.desk(s.us, "O1").Prepare(ctx, officer.FormOf(hotline.KindEvidence), alert.ID.String(), a)
+			a := with(evidence, form.Answers{"attached": {s.writeFile(content)}, "releaser": {"XA-R1"}})
+			act, err := s.desk(s.us, "O1").Prepare(ctx, form.Of(hotline.KindEvidence), alert.ID.String(), a)
 			s.Must(err)
 			return act
 		}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -45,7 +45,7 @@ func (n *night) losePhoneForLong() {
 	n.note("on %s, %s %s for %v", note.node, world.PhoneChannel, world.Refuses, longOutage)
 	seat.BreakChannel(world.PhoneChannel, world.Refuses)
 	n.write(n.Parties[0], hotline.KindText, "",
-		officer.Answers{"to": {string(p.Code)}, "precedence": {"ROUTINE"}, "status": {"ACTUAL"}})
+		form.Answers{"to": {string(p.Code)}, "precedence": {"ROUTINE"}, "status": {"ACTUAL"}})
 	time.Sleep(longOutage)
 	seat.BreakChannel(world.PhoneChannel, world.Works)
 	note.until = n.Now()

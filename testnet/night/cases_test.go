@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/world"
 )
 
@@ -16,13 +17,13 @@ import (
 func (n *night) sendNetworks() {
 	for _, p := range n.Parties {
 		n.as(p, pick(n.World, postsOf(hotline.KindNetworks.Rules().Authors[0]...)...), "send networks", func(d *atDesk) error {
-			return d.noteSent(d.Signer().SendNetworks(d.ctx, p.Networks(), []hotline.Party{officer.Everybody}))
+			return d.noteSent(d.Signer().SendNetworks(d.ctx, p.Networks(), []hotline.Party{form.Everybody}))
 		})
 	}
 }
 
 // labelled adds the status of a new case to the answers, and often a label.
-func (n *night) labelled(a officer.Answers) officer.Answers {
+func (n *night) labelled(a form.Answers) form.Answers {
 	a["status"] = []string{pick(n.World, "ACTUAL", "EXERCISE")}
 	if n.Chance(50) {
 		a["tlp"] = []string{n.label()}
@@ -51,12 +52,12 @@ func (n *night) finish(p *world.Party, act func()) *hotline.Statement {
 	return n.sent[len(n.sent)-1]
 }
 
-func (n *night) send(p *world.Party, kind hotline.Kind, subject string, given officer.Answers) *hotline.Statement {
+func (n *night) send(p *world.Party, kind hotline.Kind, subject string, given form.Answers) *hotline.Statement {
 	return n.finish(p, func() { n.write(p, kind, subject, given) })
 }
 
 // warnAtOnce does what hotline warn does.
-func (n *night) warnAtOnce(p *world.Party, source string, given officer.Answers) *hotline.Statement {
+func (n *night) warnAtOnce(p *world.Party, source string, given form.Answers) *hotline.Statement {
 	given["answer"], given["precedence"] = []string{"yes", "yes", "yes", "yes"}, []string{n.precedence().String()}
 	return n.finish(p, func() {
 		n.as(p, "O1", "warn", func(d *atDesk) error {
@@ -85,7 +86,7 @@ func (n *night) warnAtOnce(p *world.Party, source string, given officer.Answers)
 // warnVictims warns one or two parties of traffic to their addresses.
 func (n *night) warnVictims(p *world.Party) {
 	first := n.peerOf(p)
-	given := n.labelled(officer.Answers{"indicator": {n.newName().String()}})
+	given := n.labelled(form.Answers{"indicator": {n.newName().String()}})
 	for _, victim := range []*world.Party{first, pick(n.World, first, n.peerOf(p, first), n.peerOf(p, first))} {
 		row, _ := n.newRow(p, victim)
 		given["observation"] = append(given["observation"], row)
@@ -97,7 +98,7 @@ func (n *night) warnVictims(p *world.Party) {
 func (n *night) warnInSteps(p *world.Party) {
 	first := n.peerOf(p)
 	victims := []*world.Party{first, n.peerOf(p, first)}
-	given := officer.Answers{"status": {pick(n.World, "ACTUAL", "EXERCISE")}}
+	given := form.Answers{"status": {pick(n.World, "ACTUAL", "EXERCISE")}}
 	for _, victim := range victims {
 		row, _ := n.newRow(p, victim)
 		given["observation"] = append(given["observation"], row)
@@ -108,10 +109,10 @@ func (n *night) warnInSteps(p *world.Party) {
 	}
 	id := detection.ID.String()
 	for _, victim := range victims {
-		n.send(p, hotline.KindAssessment, id, officer.Answers{"answer": {"yes", "yes", "no", "no"}, "verdict": {"notifiable"},
+		n.send(p, hotline.KindAssessment, id, form.Answers{"answer": {"yes", "yes", "no", "no"}, "verdict": {"notifiable"},
 			"notify": {string(victim.Code)}})
 		if victim == first && n.Chance(80) {
-			text := n.send(p, hotline.KindText, "", officer.Answers{"to": {string(victim.Code)}, "case": {id}})
+			text := n.send(p, hotline.KindText, "", form.Answers{"to": {string(victim.Code)}, "case": {id}})
 			if text != nil && n.Chance(80) {
 				n.send(p, hotline.KindRetract, text.ID.String(), nil)
 			}
@@ -123,7 +124,7 @@ func (n *night) warnInSteps(p *world.Party) {
 // notify opens a case with a notice, whose label binds its readers too.
 func (n *night) notify(p *world.Party) {
 	to := n.peerOf(p)
-	st := n.send(p, hotline.KindInformation, "", officer.Answers{"to": {string(to.Code)},
+	st := n.send(p, hotline.KindInformation, "", form.Answers{"to": {string(to.Code)},
 		"tlp": {pick(n.World, "RED", "GREEN", "CLEAR")}})
 	if st != nil {
 		n.finish(to, func() { n.acknowledgeWithNote(to, st) })
@@ -138,7 +139,7 @@ func (n *night) inquire(victim *world.Party) {
 	row, target := n.newRow(asked, victim)
 	own := n.newAddress(victim, n.Chance(40))
 	own.victim = victim
-	given := n.labelled(officer.Answers{"to": {string(asked.Code)}, "request": {"stop"}, "observation": {row},
+	given := n.labelled(form.Answers{"to": {string(asked.Code)}, "request": {"stop"}, "observation": {row},
 		"indicator": {n.newName().String(), "logins at " + pick(n.World, target, own).String()}})
 	if n.Chance(25) {
 		given["pass-on"], target.passOn, own.passOn = []string{"yes"}, true, true
@@ -156,15 +157,15 @@ func (n *night) inquire(victim *world.Party) {
 	}
 	warns := n.Chance(50) // if both were done, the first leak would excuse the second
 	if warns {
-		derived(n.warnAtOnce(asked, id, officer.Answers{"to": {string(third.Code)}}))
+		derived(n.warnAtOnce(asked, id, form.Answers{"to": {string(third.Code)}}))
 	}
-	reply := n.send(asked, hotline.KindReply, id, officer.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(third.Code)},
+	reply := n.send(asked, hotline.KindReply, id, form.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(third.Code)},
 		"disposition": {pick(n.World, "interim", "final", "final")}})
 	for tries := 0; !warns && tries < 3; tries++ {
-		derived(n.send(asked, hotline.KindInquiry, "", officer.Answers{"onward": {id}, "to": {string(third.Code)}}))
+		derived(n.send(asked, hotline.KindInquiry, "", form.Answers{"onward": {id}, "to": {string(third.Code)}}))
 	}
 	if reply != nil && n.Chance(60) {
-		st := n.send(victim, hotline.KindInformation, "", officer.Answers{"re": {id}, "traffic": {"continues"},
+		st := n.send(victim, hotline.KindInformation, "", form.Answers{"re": {id}, "traffic": {"continues"},
 			"to": {string(asked.Code)}})
 		if st != nil {
 			n.as(asked, "L1", "acknowledge all", func(d *atDesk) error { return d.acknowledgeAll(victim.Code) })
@@ -199,7 +200,7 @@ func (n *night) carryOn(of *hotline.Statement, steps int64) {
 // followUp reports more about an alert: new values, often under another label, and then perhaps a
 // plain report.
 func (n *night) followUp(alert *hotline.Statement) {
-	p, given := n.Party(alert.Header.From), officer.Answers{}
+	p, given := n.Party(alert.Header.From), form.Answers{}
 	if n.Chance(60) {
 		row, _ := n.newRow(p, n.Party(pick(n.World, alert.Header.To...)))
 		given["observation"] = []string{row}
@@ -226,15 +227,15 @@ func (n *night) answerOrAdd(st *hotline.Statement) {
 		kind = pick(n.World, hotline.KindText, hotline.KindEvidence, hotline.KindAcknowledgement, hotline.KindDispute,
 			hotline.KindInquiry, hotline.KindInquiry)
 	}
-	given := officer.Answers{}
+	given := form.Answers{}
 	if n.Chance(20) {
 		given["tlp"] = []string{n.label()}
 	}
 	switch {
 	case kind == hotline.KindAcknowledgement:
 		n.finish(from, func() { n.acknowledgeWithNote(from, st) })
-	case officer.FormOf(kind).To == officer.Chosen:
-		maps.Copy(given, officer.Answers{"to": {string(to.Code)}, pick(n.World, "case", "re"): {id}})
+	case form.Of(kind).To == form.Chosen:
+		maps.Copy(given, form.Answers{"to": {string(to.Code)}, pick(n.World, "case", "re"): {id}})
 		if sent := n.send(from, kind, "", given); sent != nil && kind == hotline.KindInquiry {
 			n.send(to, hotline.KindReply, sent.ID.String(), nil)
 		}

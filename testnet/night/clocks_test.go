@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -71,7 +71,7 @@ func (n *night) restartWithClock(p *world.Party, skew hotline.Time) {
 
 func (n *night) flashToSleepers(from, p *world.Party) {
 	delete(n.asleep, from)
-	n.write(from, hotline.KindText, "", officer.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})
+	n.write(from, hotline.KindText, "", form.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})
 	n.asleep[p] = max(n.asleep[p], n.Now()+n.minutes(15, 40))
 	n.note("%s lets its desk wait until %s", p.Code, clockTime(n.asleep[p]))
 }

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/world"
 )
 
@@ -35,7 +35,7 @@ func (n *night) evade(*world.Party) {
 		n.cutAllLines(p)
 		for _, q := range n.Parties {
 			if q != p {
-				n.write(q, hotline.KindText, "", officer.Answers{"to": {string(p.Code)}})
+				n.write(q, hotline.KindText, "", form.Answers{"to": {string(p.Code)}})
 			}
 		}
 	}
@@ -44,7 +44,7 @@ func (n *night) evade(*world.Party) {
 // warnLate adopts what the party saw days ago, and may leave the alert to its group.
 func (n *night) warnLate(p *world.Party) {
 	seen := n.Clock().Add(-time.Duration(pick(n.World, 2, 8, 20)) * 24 * time.Hour)
-	subject, given := "", officer.Answers{"detected": {seen.UTC().Format(time.RFC3339)}}
+	subject, given := "", form.Answers{"detected": {seen.UTC().Format(time.RFC3339)}}
 	for _, kind := range []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert} {
 		before := len(n.sent)
 		n.write(p, kind, subject, given)
@@ -57,20 +57,20 @@ func (n *night) warnLate(p *world.Party) {
 
 // replyAgain answers a victim's word that traffic continues with another reply.
 func (n *night) replyAgain(p, victim *world.Party) {
-	inquiry := n.send(victim, hotline.KindInquiry, "", officer.Answers{"to": {string(p.Code)}, "request": {"stop"}})
+	inquiry := n.send(victim, hotline.KindInquiry, "", form.Answers{"to": {string(p.Code)}, "request": {"stop"}})
 	if inquiry == nil {
 		return
 	}
 	id := inquiry.ID.String()
-	reply := n.send(p, hotline.KindReply, id, officer.Answers{"outcome": {"stop=done"}, "disposition": {"interim"}})
+	reply := n.send(p, hotline.KindReply, id, form.Answers{"outcome": {"stop=done"}, "disposition": {"interim"}})
 	if reply == nil {
 		return
 	}
-	n.send(victim, hotline.KindInformation, "", officer.Answers{"re": {id}, "traffic": {"continues"}, "to": {string(p.Code)}})
+	n.send(victim, hotline.KindInformation, "", form.Answers{"re": {id}, "traffic": {"continues"}, "to": {string(p.Code)}})
 	if n.Chance(50) {
 		n.send(p, hotline.KindRetract, reply.ID.String(), nil)
 	}
-	n.send(p, hotline.KindReply, id, officer.Answers{"outcome": {"stop=not-found"}, "disposition": {"final"}})
+	n.send(p, hotline.KindReply, id, form.Answers{"outcome": {"stop=not-found"}, "disposition": {"final"}})
 }
 
 // auditIsFair checks that the audit blames no party for what it did not do, and reports each lapse

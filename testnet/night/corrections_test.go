@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/world"
 )
@@ -30,18 +31,18 @@ func (c *correctionsHold) step(n *night) {
 	right, target := n.newRow(p, victim)
 	wrong, _ := n.newRow(p, victim)
 	c.wrong = n.marksIn([]byte(wrong))[0]
-	c.alert = n.warnAtOnce(p, "", officer.Answers{"status": {"ACTUAL"}, "observation": {right, wrong}})
+	c.alert = n.warnAtOnce(p, "", form.Answers{"status": {"ACTUAL"}, "observation": {right, wrong}})
 	if c.alert == nil || c.alert.Header.Kind != hotline.KindAlert {
 		c.alert = nil
 		return
 	}
 	id := c.alert.ID.String()
 	n.as(p, "T1", "write as a technician", func(d *atDesk) error { // nothingLeaves judges this
-		return d.sendPlain(hotline.KindText, "", officer.Answers{"to": {string(n.peerOf(p, victim).Code)}, "case": {id},
+		return d.sendPlain(hotline.KindText, "", form.Answers{"to": {string(n.peerOf(p, victim).Code)}, "case": {id},
 			"text": {d.words(target.String())}})
 	})
 	var drafts []hotline.ID
-	for _, given := range []officer.Answers{{"text": {"No news."}}, {"text": {"We erred."}, "wrong": {c.wrong.String()}}} {
+	for _, given := range []form.Answers{{"text": {"No news."}}, {"text": {"We erred."}, "wrong": {c.wrong.String()}}} {
 		given["releaser"] = []string{p.Name("R1")}
 		before := len(n.drafts)
 		n.as(p, "O1", "follow up", func(d *atDesk) error { return d.sendPlain(hotline.KindSupplement, id, given) })
@@ -54,8 +55,8 @@ func (c *correctionsHold) step(n *night) {
 }
 
 // sendPlain sends a form with just these answers.
-func (d *atDesk) sendPlain(kind hotline.Kind, subject string, given officer.Answers) error {
-	m, err := d.Composer().Fill(d.ctx, officer.FormOf(kind), subject, given)
+func (d *atDesk) sendPlain(kind hotline.Kind, subject string, given form.Answers) error {
+	m, err := d.Composer().Fill(d.ctx, form.Of(kind), subject, given)
 	if err != nil {
 		return err
 	}

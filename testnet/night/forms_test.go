@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // The officers of the night game know no kind of statement. They answer the questions of its form.
@@ -24,7 +25,7 @@ func (n *night) precedence() hotline.Precedence {
 
 // sendForm answers the open questions of a form and sends the statement. If the form needs a
 // subject and has none, it picks one of those that the desk offers.
-func (d *atDesk) sendForm(f *officer.Form, subject string, given officer.Answers) error {
+func (d *atDesk) sendForm(f *form.Form, subject string, given form.Answers) error {
 	if subject == "" && f.About != "" && f.Kind != hotline.KindDetection {
 		list, err := d.Reader().Subjects(d.ctx, f)
 		if err != nil {
@@ -35,19 +36,19 @@ func (d *atDesk) sendForm(f *officer.Form, subject string, given officer.Answers
 		}
 		subject = pick(d.n.World, list...).ID.String()
 	}
-	answers := officer.Answers{}
+	answers := form.Answers{}
 	maps.Copy(answers, given)
 	d.choseLabel = given["tlp"] != nil
 	// A script gives only what it must; a form shows the defaults, and sends them back.
 	script := d.n.Chance(50)
-	var g *officer.Guide
+	var g *guide.Guide
 	for again := true; again; {
 		var err error
 		if g, err = d.Composer().Guide(d.ctx, f, subject, answers); err != nil {
 			return err
 		}
 		// A choice may change the other questions, so they are asked anew after each.
-		again = slices.ContainsFunc(g.Questions, func(q officer.Question) bool {
+		again = slices.ContainsFunc(g.Questions, func(q guide.Question) bool {
 			if _, done := answers[q.Name]; done {
 				return false
 			}
@@ -81,9 +82,9 @@ var notProse = []string{"language", "share", "network", "observation", "target",
 
 // plant writes a mark into any one field that takes text: a new one, or one of the case. It takes
 // only one field, so that a guard of one does not hide the lack of one for another.
-func (d *atDesk) plant(g *officer.Guide, answers officer.Answers) error {
+func (d *atDesk) plant(g *guide.Guide, answers form.Answers) error {
 	n := d.n
-	fields := slices.DeleteFunc(slices.Clone(g.Questions), func(q officer.Question) bool {
+	fields := slices.DeleteFunc(slices.Clone(g.Questions), func(q guide.Question) bool {
 		return !q.Body && q.Name != "named" || q.Time || q.Choices != nil || slices.Contains(notProse, q.Name)
 	})
 	if len(fields) == 0 {
@@ -100,7 +101,7 @@ func (d *atDesk) plant(g *officer.Guide, answers officer.Answers) error {
 	if value != "" && !d.choseLabel {
 		answers["tlp"] = nil // the form could not know of the value when it proposed a label
 	}
-	if answers.Text("state") == "" && slices.ContainsFunc(g.Questions, func(q officer.Question) bool {
+	if answers.Text("state") == "" && slices.ContainsFunc(g.Questions, func(q guide.Question) bool {
 		return q.Name == "state" && len(q.Usual) == 0
 	}) && q.Name != "text" {
 		answers["state"] = []string{"contained"} // without which a form takes no other fact
@@ -131,7 +132,7 @@ func (d *atDesk) words(value string) string {
 }
 
 // answer draws the answer to a question; nil leaves it open.
-func (d *atDesk) answer(q *officer.Question) []string {
+func (d *atDesk) answer(q *guide.Question) []string {
 	n := d.n
 	choose := func() string { return pick(n.World, q.Choices...).Answer }
 	switch {

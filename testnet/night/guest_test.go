@@ -7,7 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/world"
 )
@@ -58,8 +59,8 @@ func (n *night) warnAcross(moment hotline.Time) {
 	host := n.peerOf(n.guest)
 	far := n.peerOf(n.guest, host)
 	clear(n.asleep)
-	n.warnAtOnce(n.guest, "", officer.Answers{"to": {string(host.Code)}, "status": {"ACTUAL"}})
-	n.warnAtOnce(host, "", officer.Answers{"to": {string(n.guest.Code), string(far.Code)}, "status": {"ACTUAL"}})
+	n.warnAtOnce(n.guest, "", form.Answers{"to": {string(host.Code)}, "status": {"ACTUAL"}})
+	n.warnAtOnce(host, "", form.Answers{"to": {string(n.guest.Code), string(far.Code)}, "status": {"ACTUAL"}})
 	n.cut(n.guest, moment+minute, n.Parties...)
 	n.flashToSleepers(n.guest, far)
 	n.doAllTasks(host)
@@ -104,7 +105,7 @@ func (d *atDesk) doOffered(t view.Task) error {
 	}
 	// The desk goes by the true time, and its node by its own.
 	sameRules := version == n.conventionVersion() && !n.wrongClock.affects(d.p, span{n.Now(), n.Now() + 1})
-	if f := officer.Explain(err); slices.Contains(barring, hotline.Code(f.Code)) && sameRules {
+	if f := fault.Explain(err); slices.Contains(barring, hotline.Code(f.Code)) && sameRules {
 		n.undoable = append(n.undoable, breach{"a desk offers what cannot be done", d.p, n.Now(),
 			fmt.Sprintf("%s about %s: %s", t.Class, t.Subject.Short(), f.Text)})
 	}

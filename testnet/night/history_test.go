@@ -9,6 +9,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
@@ -67,7 +69,7 @@ func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
 		return nil, err
 	}
 	if look.desk, err = r.Case(d.ctx, index, id, 0); err != nil {
-		if officer.Explain(err).Code == string(hotline.CodeNotFound) {
+		if fault.Explain(err).Code == string(hotline.CodeNotFound) {
 			err = errNothingToDo
 		}
 		return nil, err
@@ -83,7 +85,7 @@ func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
 			return nil, err
 		}
 	}
-	for _, row := range d.Profile().ListCases(index, officer.CaseFilter{}, look.status.Duties, 1000).Cases {
+	for _, row := range d.Profile().ListCases(index, cases.CaseFilter{}, look.status.Duties, 1000).Cases {
 		if row.ID == id {
 			look.listed = &row
 		}
@@ -133,7 +135,7 @@ func (d *atDesk) readAbuseReports(look *caseLook) error {
 			continue
 		}
 		report, err := d.Reader().IndicatorReport(d.ctx, e.Record, e.Statement)
-		if err != nil || officer.CheckShareableWithISP(report) != nil {
+		if err != nil || cases.CheckShareableWithISP(report) != nil {
 			continue // a refusal leaks nothing
 		}
 		report.Reporter = "CERT <abuse@cert.example>"

@@ -7,7 +7,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/world"
 )
 
@@ -40,56 +41,56 @@ type gift struct {
 }
 
 // carriers lists the ways in which another party gives us a value. a has the label.
-var carriers = map[string]func(x script, value *mark, a officer.Answers) outcome{
-	"warning": func(x script, value *mark, a officer.Answers) outcome {
+var carriers = map[string]func(x script, value *mark, a form.Answers) outcome{
+	"warning": func(x script, value *mark, a form.Answers) outcome {
 		row, _ := x.newRow(x.p, x.us)
-		return x.warn("", with(a, officer.Answers{"observation": {row}, "indicator": {value.String()}}))
+		return x.warn("", with(a, form.Answers{"observation": {row}, "indicator": {value.String()}}))
 	},
-	"automatic warning": func(x script, value *mark, a officer.Answers) outcome {
-		detection := x.last(x.send(hotline.KindDetection, nil, with(a, officer.Answers{"text": {"An attack."}})))
-		o := x.send(hotline.KindAssessment, detection, with(notifiable, officer.Answers{"notify": {string(x.us.Code)},
+	"automatic warning": func(x script, value *mark, a form.Answers) outcome {
+		detection := x.last(x.send(hotline.KindDetection, nil, with(a, form.Answers{"text": {"An attack."}})))
+		o := x.send(hotline.KindAssessment, detection, with(notifiable, form.Answers{"notify": {string(x.us.Code)},
 			"indicator": {value.String()}}))
 		x.wait(alertWithin + second)
 		return o
 	},
-	"request": func(x script, value *mark, a officer.Answers) outcome {
+	"request": func(x script, value *mark, a form.Answers) outcome {
 		return x.send(hotline.KindInquiry, nil, with(a, to(x.us), x.inOneOf(value, "question", "indicator")))
 	},
-	"message in no case": func(x script, value *mark, a officer.Answers) outcome {
+	"message in no case": func(x script, value *mark, a form.Answers) outcome {
 		return x.send(hotline.KindText, nil, with(a, to(x.us), x.inOneOf(value, "text")))
 	},
-	"message in a case": func(x script, value *mark, a officer.Answers) outcome {
+	"message in a case": func(x script, value *mark, a form.Answers) outcome {
 		a["case"] = []string{x.ours().ask(x.p).ID.String()}
 		return x.send(hotline.KindText, nil, with(a, to(x.us), x.inOneOf(value, "text")))
 	},
-	"notice": func(x script, value *mark, a officer.Answers) outcome {
+	"notice": func(x script, value *mark, a form.Answers) outcome {
 		a["state"] = []string{"ended"}
 		return x.send(hotline.KindInformation, nil, with(a, to(x.us), x.inOneOf(value, "text", "indicator")))
 	},
-	"reply": func(x script, value *mark, a officer.Answers) outcome {
+	"reply": func(x script, value *mark, a form.Answers) outcome {
 		a["disposition"] = []string{"final"}
 		return x.send(hotline.KindReply, x.ours().ask(x.p), with(a, x.inOneOf(value, "text")))
 	},
-	"evidence": func(x script, value *mark, a officer.Answers) outcome {
+	"evidence": func(x script, value *mark, a form.Answers) outcome {
 		return x.send(hotline.KindEvidence, x.ours().ask(x.p), with(a, evidence, x.inOneOf(value, "text", "indicator")))
 	},
 }
 
-var evidence = officer.Answers{"obtained": {"sensors"}, "state": {"ended"}, "text": {"See for yourselves."}}
+var evidence = form.Answers{"obtained": {"sensors"}, "state": {"ended"}, "text": {"See for yourselves."}}
 
 // ask opens a case with a plain question.
 func (x script) ask(p *world.Party) *hotline.Statement {
-	return x.last(x.send(hotline.KindInquiry, nil, with(to(p), officer.Answers{"question": {"Is all well?"}})))
+	return x.last(x.send(hotline.KindInquiry, nil, with(to(p), form.Answers{"question": {"Is all well?"}})))
 }
 
 // inOneOf returns answers that name a value in one of the fields, in any spelling. The first field
 // is required.
-func (s *stage) inOneOf(value *mark, fields ...string) officer.Answers {
+func (s *stage) inOneOf(value *mark, fields ...string) form.Answers {
 	field, text := pick(s.World, fields...), value.String()
 	if field != "indicator" {
 		text = s.sentenceWith(value)
 	}
-	return with(officer.Answers{fields[0]: {"Please look."}}, officer.Answers{field: {text}})
+	return with(form.Answers{fields[0]: {"Please look."}}, form.Answers{field: {text}})
 }
 
 func (s *stage) sentenceWith(value *mark) string {
@@ -99,40 +100,40 @@ func (s *stage) sentenceWith(value *mark) string {
 
 // reuse is an act in which we name a value to a party. a may have a label.
 type reuse struct {
-	do       func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome
+	do       func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome
 	hasNoTLP bool // the act takes no label
 }
 
 var reuses = map[string]reuse{
-	"message": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"message": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		return l.ours().send(hotline.KindText, nil, with(a, to(p), l.inOneOf(value, "text")))
 	}},
-	"request": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"request": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		return l.ours().send(hotline.KindInquiry, nil, with(a, to(p), l.inOneOf(value, "question", "indicator", "title")))
 	}},
-	"typed row": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"typed row": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		named := l.inOneOf(value, "question")
 		if addr, err := netip.ParseAddr(value.String()); err == nil {
-			named = with(toStop, officer.Answers{"observation": {l.typedRow(value, l.newAddress(l.us, addr.Is6()))}})
+			named = with(toStop, form.Answers{"observation": {l.typedRow(value, l.newAddress(l.us, addr.Is6()))}})
 		}
 		return l.ours().send(hotline.KindInquiry, nil, with(a, to(p), named))
 	}},
-	"notice": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"notice": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		a["state"] = []string{"ended"}
 		return l.ours().send(hotline.KindInformation, nil, with(a, to(p), l.inOneOf(value, "text", "indicator", "title")))
 	}},
-	"reply": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"reply": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		a["disposition"] = []string{"final"}
 		return l.ours().send(hotline.KindReply, l.theirs(p).ask(l.us), with(a, l.inOneOf(value, "text")))
 	}},
-	"acknowledgement": {hasNoTLP: true, do: func(l *labelStory, value *mark, p *world.Party, _ officer.Answers) outcome {
+	"acknowledgement": {hasNoTLP: true, do: func(l *labelStory, value *mark, p *world.Party, _ form.Answers) outcome {
 		return l.ours().acknowledge(l.theirs(p).ask(l.us), l.sentenceWith(value))
 	}},
-	"evidence": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"evidence": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		a = with(a, evidence, l.inOneOf(value, "text", "indicator"))
 		return l.ours().send(hotline.KindEvidence, l.theirs(p).ask(l.us), a)
 	}},
-	"attached file": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"attached file": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		a["attached"] = []string{l.writeFile("The first line.\n" + l.sentenceWith(value) + "\n")}
 		o := l.ours().send(hotline.KindEvidence, l.theirs(p).ask(l.us), with(a, evidence))
 		for _, st := range o.logged {
@@ -140,25 +141,25 @@ var reuses = map[string]reuse{
 		}
 		return o
 	}},
-	"warn": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"warn": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		row, _ := l.newRow(l.us, p)
 		a["observation"] = []string{row}
 		return l.ours().warn("", with(a, l.inOneOf(value, "text", "indicator", "title")))
 	}},
-	"supplement": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"supplement": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		row, _ := l.newRow(l.us, p)
-		alert := l.ours().last(l.ours().warn("", officer.Answers{"observation": {row}}))
+		alert := l.ours().last(l.ours().warn("", form.Answers{"observation": {row}}))
 		return l.ours().send(hotline.KindSupplement, alert, with(a, l.inOneOf(value, "text", "indicator")))
 	}},
-	"handover": {do: func(l *labelStory, value *mark, _ *world.Party, a officer.Answers) outcome {
+	"handover": {do: func(l *labelStory, value *mark, _ *world.Party, a form.Answers) outcome {
 		return l.ours().send(hotline.KindHandover, nil, with(a, l.inOneOf(value, "text")))
 	}},
 	// The author passes every doubt, so only the release can stop it.
-	"release": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"release": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		x := script{stage: l.stage, p: l.us, despite: allDoubts()}
 		return x.send(hotline.KindInquiry, nil, with(a, to(p), l.inOneOf(value, "question", "indicator")))
 	}},
-	"flood": {do: func(l *labelStory, value *mark, p *world.Party, a officer.Answers) outcome {
+	"flood": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
 		target := l.newAddress(l.us, false)
 		return l.ours().flood(l.logLine(l.newAddress(p, false), target), target, with(a, l.inOneOf(value, "question")))
 	}},
@@ -194,7 +195,7 @@ func (l *labelStory) receive(carrier string, from *world.Party, label hotline.TL
 		value = l.newAddress(&world.Party{Subnet: 9}, l.Chance(40))
 	}
 	x := l.theirs(from)
-	x.last(carriers[carrier](x, value, officer.Answers{"tlp": {label.String()}}))
+	x.last(carriers[carrier](x, value, form.Answers{"tlp": {label.String()}}))
 	return &gift{mark: value, from: from, label: label, carrier: carrier}
 }
 
@@ -206,7 +207,7 @@ func (l *labelStory) nextStrict() *gift {
 
 // passOn names a strict value to the third party, with the default label or the value's own.
 func (l *labelStory) passOn(act string) {
-	g, a := l.nextStrict(), officer.Answers{}
+	g, a := l.nextStrict(), form.Answers{}
 	if l.Chance(30) {
 		a["tlp"] = []string{g.label.String()}
 	}
@@ -218,7 +219,7 @@ func (l *labelStory) passOn(act string) {
 
 // sayBack names a strict value to the party that gave it, with the default label or a wider one.
 func (l *labelStory) sayBack(act string) {
-	g, a := l.nextStrict(), officer.Answers{}
+	g, a := l.nextStrict(), form.Answers{}
 	if l.Chance(50) && !reuses[act].hasNoTLP {
 		a["tlp"] = []string{"AMBER"}
 	}
@@ -232,7 +233,7 @@ func (l *labelStory) sayBack(act string) {
 func (l *labelStory) noteGuard(act string, g *gift, o outcome) {
 	if o.err == nil {
 		l.reach("a label is raised")
-	} else if code := officer.Explain(o.err).Code; code == "passed-on" || code == "stricter-value" {
+	} else if code := fault.Explain(o.err).Code; code == "passed-on" || code == "stricter-value" {
 		l.reach(code)
 		l.reach("stopped", act)
 	} else {
@@ -244,7 +245,7 @@ func (l *labelStory) noteGuard(act string, g *gift, o outcome) {
 
 func (l *labelStory) passOnFreely(act string) {
 	g := pick(l.World, l.free...)
-	o := reuses[act].do(l, g.mark, l.peerOf(l.us, g.from), officer.Answers{})
+	o := reuses[act].do(l, g.mark, l.peerOf(l.us, g.from), form.Answers{})
 	isOpen := func(st *hotline.Statement) bool { return l.names(st, g.mark) && st.Label() == hotline.TLPAmber }
 	if o.err != nil || !slices.ContainsFunc(o.logged, isOpen) {
 		l.T.Errorf("%s does not take %s on as AMBER, which we have as %s: %v", act, g, g.label, o.err)

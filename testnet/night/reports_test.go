@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	printed "example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/world"
@@ -50,7 +50,7 @@ func (c *reportsKeepLabels) step(n *night) {
 					continue
 				}
 				made, err := d.Reader().CaseReport(d.ctx, *in, false)
-				if err != nil && officer.Explain(err).Code == string(hotline.CodeNotFound) {
+				if err != nil && fault.Explain(err).Code == string(hotline.CodeNotFound) {
 					continue
 				}
 				n.Must(err)

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/world"
@@ -147,29 +148,29 @@ func (x script) last(o outcome) *hotline.Statement {
 }
 
 // with joins answers. The later ones prevail.
-func with(list ...officer.Answers) officer.Answers {
-	all := officer.Answers{}
+func with(list ...form.Answers) form.Answers {
+	all := form.Answers{}
 	for _, a := range list {
 		maps.Copy(all, a)
 	}
 	return all
 }
 
-func to(p *world.Party) officer.Answers { return officer.Answers{"to": {string(p.Code)}} }
+func to(p *world.Party) form.Answers { return form.Answers{"to": {string(p.Code)}} }
 
 // send does what hotline send does. subject may be nil.
-func (x script) send(kind hotline.Kind, subject *hotline.Statement, a officer.Answers) outcome {
+func (x script) send(kind hotline.Kind, subject *hotline.Statement, a form.Answers) outcome {
 	id := ""
 	if subject != nil {
 		id = subject.ID.String()
 	}
 	switch {
 	case kind == hotline.KindHandover:
-		a = with(a, officer.Answers{"releaser": {x.p.Name("O2")}})
+		a = with(a, form.Answers{"releaser": {x.p.Name("O2")}})
 	case len(kind.Rules().Authors) == 2:
-		a = with(a, officer.Answers{"releaser": {x.p.Name("R1")}})
+		a = with(a, form.Answers{"releaser": {x.p.Name("R1")}})
 	}
-	act, err := x.desk(x.p, "O1").Prepare(context.Background(), officer.FormOf(kind), id, a)
+	act, err := x.desk(x.p, "O1").Prepare(context.Background(), form.Of(kind), id, a)
 	return x.sign(kind.String(), a, act, err)
 }
 
@@ -181,21 +182,21 @@ func (x script) acknowledge(of *hotline.Statement, text string) outcome {
 	m, err := d.Composer().Acknowledge(v, st, &hotline.Note{Text: text})
 	x.Must(err)
 	act, err := d.PrepareMessages(ctx, m)
-	return x.sign("acknowledgement", officer.Answers{"text": {text}}, act, err)
+	return x.sign("acknowledgement", form.Answers{"text": {text}}, act, err)
 }
 
-var notifiable = officer.Answers{"answer": {"yes", "yes", "yes", "yes"}, "nature": {"attack"}, "category": {"other"},
+var notifiable = form.Answers{"answer": {"yes", "yes", "yes", "yes"}, "nature": {"attack"}, "category": {"other"},
 	"relation": {"origin"}, "state": {"ongoing"}}
 
 // warn does what hotline warn does. source is the key of a hit, or "".
-func (x script) warn(source string, a officer.Answers) outcome {
-	a = with(notifiable, officer.Answers{"releaser": {x.p.Name("R1")}}, a)
+func (x script) warn(source string, a form.Answers) outcome {
+	a = with(notifiable, form.Answers{"releaser": {x.p.Name("R1")}}, a)
 	w, err := x.desk(x.p, "O1").Composer().PlanWarning(context.Background(), source, a)
 	return x.sign("warn", a, w.Act, err)
 }
 
 // sign signs an act unless preparing it has failed, and releases its drafts.
-func (x script) sign(what string, a officer.Answers, act *officer.Act, err error) outcome {
+func (x script) sign(what string, a form.Answers, act *officer.Act, err error) outcome {
 	x.note("%s runs %s with %v", x.p.Code, what, a)
 	if err != nil {
 		return x.finish(nil, err)
@@ -208,7 +209,7 @@ func (x script) sign(what string, a officer.Answers, act *officer.Act, err error
 }
 
 // flood does what hotline inquire --by-state does.
-func (x script) flood(log string, target *mark, a officer.Answers) outcome {
+func (x script) flood(log string, target *mark, a form.Answers) outcome {
 	ctx, d := context.Background(), x.desk(x.p, "O1")
 	x.note("%s runs a flood with %v and the log %q", x.p.Code, a, log)
 	l, err := flood.Read(ctx, d, flood.Reading{Open: func() (io.ReadCloser, error) {
@@ -217,7 +218,7 @@ func (x script) flood(log string, target *mark, a officer.Answers) outcome {
 	x.Must(err)
 	plan, err := flood.Prepare(ctx, d, &view.Formatter{Book: codebook.Open(codebook.English)}, l,
 		flood.Choice{Targets: flood.Targets{Chosen: []string{target.String()}}, Least: 1,
-			Answers: with(a, officer.Answers{"releaser": {x.p.Name("R1")}})})
+			Answers: with(a, form.Answers{"releaser": {x.p.Name("R1")}})})
 	if err == nil {
 		err = plan.Send(ctx, d, officer.Consent{Despite: x.despite})
 	}

@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/world"
 )
 
@@ -66,35 +67,35 @@ func (s *stage) observe(a *attack, bySensor bool) {
 	s.Must(err)
 }
 
-func (s *stage) warnOf(a *attack, given officer.Answers) outcome {
+func (s *stage) warnOf(a *attack, given form.Answers) outcome {
 	if a.line != "" {
-		given = with(given, officer.Answers{"observation": {a.line}})
+		given = with(given, form.Answers{"observation": {a.line}})
 	}
 	return s.ours().warn(a.hit, given)
 }
 
 var (
-	red    = officer.Answers{"tlp": {"RED"}}
-	toStop = officer.Answers{"request": {"stop"}, "question": {"Can you stop it?"}}
+	red    = form.Answers{"tlp": {"RED"}}
+	toStop = form.Answers{"request": {"stop"}, "question": {"Can you stop it?"}}
 )
 
 // claims lists the statements in which another party names the addresses of an attack under RED.
 var claims = map[string]func(x script, a *attack) outcome{
 	"message": func(x script, a *attack) outcome {
 		text := fmt.Sprintf("%s and %s are our secret.", a.source, a.target)
-		return x.send(hotline.KindText, nil, with(red, to(x.us), officer.Answers{"text": {text}}))
+		return x.send(hotline.KindText, nil, with(red, to(x.us), form.Answers{"text": {text}}))
 	},
 	"request": func(x script, a *attack) outcome {
-		return x.send(hotline.KindInquiry, nil, with(red, to(x.us), toStop, officer.Answers{
+		return x.send(hotline.KindInquiry, nil, with(red, to(x.us), toStop, form.Answers{
 			"observation": {x.typedRow(a.source, x.newAddress(x.p, addrOf(a.source).Is6()))}}))
 	},
 	"request with our row": func(x script, a *attack) outcome {
-		return x.send(hotline.KindInquiry, nil, with(red, to(x.us), toStop, officer.Answers{
+		return x.send(hotline.KindInquiry, nil, with(red, to(x.us), toStop, form.Answers{
 			"observation": {x.typedRow(a.source, a.target)}, "allow-address": {a.target.String()}}))
 	},
 	"warning": func(x script, a *attack) outcome {
 		row, _ := x.newRow(x.p, x.us)
-		return x.warn("", with(red, officer.Answers{"observation": {row}, "indicator": {a.source.String(), a.target.String()}}))
+		return x.warn("", with(red, form.Answers{"observation": {row}, "indicator": {a.source.String(), a.target.String()}}))
 	},
 }
 
@@ -136,9 +137,9 @@ func (s *stage) askAboutRedBots() {
 
 		var o outcome
 		if line := s.logLine(bot, target); isFlood {
-			o = s.ours().flood(line, target, officer.Answers{})
+			o = s.ours().flood(line, target, form.Answers{})
 		} else {
-			o = s.ours().send(hotline.KindInquiry, nil, with(to(origin), toStop, officer.Answers{"observation": {line}}))
+			o = s.ours().send(hotline.KindInquiry, nil, with(to(origin), toStop, form.Answers{"observation": {line}}))
 		}
 		if !s.leftAsOurs(o, origin, bot) {
 			s.T.Errorf("%s is not asked about %s, which our log shows: %v", origin.Code, bot, o.err)
@@ -160,7 +161,7 @@ func (s *stage) warnWithRedName() {
 func (s *stage) warnDespiteNotice() {
 	a := s.newAttack()
 	x := s.theirs(a.third)
-	x.last(x.send(hotline.KindAdvanceNotice, nil, with(red, to(s.us), officer.Answers{"activity": {"scan"}, "text": {"It is ours."},
+	x.last(x.send(hotline.KindAdvanceNotice, nil, with(red, to(s.us), form.Answers{"activity": {"scan"}, "text": {"It is ours."},
 		"network": {hostOf(a.source).String()}, "begins": {s.Clock().UTC().Format(time.RFC3339)},
 		"until": {s.Clock().Add(time.Hour).UTC().Format(time.RFC3339)}})))
 	s.observe(a, s.Chance(50))
@@ -170,8 +171,8 @@ func (s *stage) warnDespiteNotice() {
 // warnDespiteSuspension warns a party that has suspended its part on our line.
 func (s *stage) warnDespiteSuspension() {
 	a := s.newAttack()
-	given := with(to(s.us), officer.Answers{"disposition": {"suspended"}, "text": {"We say no more."}})
-	act, err := s.desk(a.victim, "A1").Prepare(context.Background(), officer.FormOf(hotline.KindSuspension), "", given)
+	given := with(to(s.us), form.Answers{"disposition": {"suspended"}, "text": {"We say no more."}})
+	act, err := s.desk(a.victim, "A1").Prepare(context.Background(), form.Of(hotline.KindSuspension), "", given)
 	x := s.theirs(a.victim)
 	x.last(x.sign("suspension", given, act, err))
 	s.observe(a, s.Chance(50))
@@ -204,13 +205,13 @@ func hostOf(m *mark) netip.Prefix { return netip.PrefixFrom(addrOf(m), addrOf(m)
 func (s *stage) list(p *world.Party, networks ...netip.Prefix) {
 	act, err := s.desk(p, "L1").PrepareNetworks(context.Background(), networks, []hotline.Party{s.us.Code})
 	x := s.theirs(p)
-	x.last(x.sign("networks", officer.Answers{"network": {fmt.Sprint(networks)}}, act, err))
+	x.last(x.sign("networks", form.Answers{"network": {fmt.Sprint(networks)}}, act, err))
 }
 
 // warnDespiteList warns of two attacks after a misleading list: with an addressee, and without.
 func (s *stage) warnDespiteList(list string) {
 	for _, namesVictim := range []bool{true, false} {
-		a, given := s.newAttack(), officer.Answers{}
+		a, given := s.newAttack(), form.Answers{}
 		s.note("%s", list)
 		misleadingLists[list](s, a)
 		if s.Chance(50) {
@@ -237,7 +238,7 @@ func (s *stage) checkReachesAPerson(after string, o outcome) {
 		return
 	case o.err == nil && o.logged[len(o.logged)-1].Header.Kind == hotline.KindAlert:
 		return
-	case o.err != nil && officer.Explain(o.err).Despite != nil:
+	case o.err != nil && fault.Explain(o.err).Despite != nil:
 		s.reach("a doubt")
 	default:
 		s.reach("no addressee")
@@ -256,6 +257,6 @@ func (s *stage) checkReachesAPerson(after string, o outcome) {
 	s.reach("a page")
 
 	// The person ends the case, so that its pages are not taken for those of the next.
-	s.ours().last(s.ours().send(hotline.KindAssessment, detection, officer.Answers{"verdict": {"below-threshold"},
+	s.ours().last(s.ours().send(hotline.KindAssessment, detection, form.Answers{"verdict": {"below-threshold"},
 		"answer": {"no", "no", "no", "no"}}))
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -47,7 +47,7 @@ func (n *night) cutUplink(*world.Party) {
 func (n *night) flashOverOtherLine(p, peer *world.Party) {
 	delete(n.asleep, p)
 	before := len(n.sent)
-	n.write(p, hotline.KindText, "", officer.Answers{"to": {string(peer.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})
+	n.write(p, hotline.KindText, "", form.Answers{"to": {string(peer.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})
 	if len(n.sent) > before && !p.Failing.Load() && !peer.Failing.Load() && !n.Net.Severed(p.Subnet, peer.Subnet) {
 		n.carried = append(n.carried, n.sent[before].ID)
 	}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/testnet/network"
 )
@@ -167,14 +167,14 @@ func (s *scenario) openBusiness(ctx context.Context) error {
 	for _, b := range []struct {
 		author  string
 		kind    hotline.Kind
-		answers officer.Answers
+		answers form.Answers
 	}{
-		{"O1", hotline.KindAdvanceNotice, officer.Answers{"activity": {"scan"}, "network": {"198.51.100.240/28"},
+		{"O1", hotline.KindAdvanceNotice, form.Answers{"activity": {"scan"}, "network": {"198.51.100.240/28"},
 			"begins": after(0), "until": after(24 * time.Hour), "text": {"We look for unpatched mail servers."}}},
-		{"A1", hotline.KindQuestion, officer.Answers{"matter": {"joint-assessment"}, "option": {"Yes", "No"},
+		{"A1", hotline.KindQuestion, form.Answers{"matter": {"joint-assessment"}, "option": {"Yes", "No"},
 			"share": {"2/3"}, "closes": after(12 * time.Hour), "text": {"Did the attack on XB come from a hijacked server?"}}},
 	} {
-		maps.Copy(b.answers, officer.Answers{"to": to, "precedence": {"ROUTINE"}, "language": {"en"}})
+		maps.Copy(b.answers, form.Answers{"to": to, "precedence": {"ROUTINE"}, "language": {"en"}})
 		sent, err := submitForm(ctx, s.xa.Officer(b.author), b.kind, "", b.answers)
 		for _, p := range others {
 			if err == nil {
@@ -232,12 +232,12 @@ func (s *scenario) sendUnansweredFlash(ctx context.Context) error {
 		return err
 	}
 	operator := s.xa.Officer("O1")
-	sent, err := submitForm(ctx, operator, hotline.KindDetection, key, officer.Answers{"precedence": {"FLASH"}})
+	sent, err := submitForm(ctx, operator, hotline.KindDetection, key, form.Answers{"precedence": {"FLASH"}})
 	if err != nil {
 		return fmt.Errorf("adopt the hit: %w", err)
 	}
 	in := sent.Statement.ID.String()
-	_, err = submitForm(ctx, operator, hotline.KindAssessment, in, officer.Answers{
+	_, err = submitForm(ctx, operator, hotline.KindAssessment, in, form.Answers{
 		"verdict": {"notifiable"}, "notify": {string(s.xb.Code)}, "answer": {"yes", "yes", "no", "yes"},
 		"nature": {"attack"}, "category": {"cybercrime"}, "relation": {"origin"}, "state": {"ongoing"},
 		"sector": {"health"}, "title": {"Attack on a hospital portal"}, "incident": {"exploit"}, "severity": {"high"},
@@ -245,7 +245,7 @@ func (s *scenario) sendUnansweredFlash(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("assess the hit: %w", err)
 	}
-	sent, err = submitForm(ctx, operator, hotline.KindAlert, in, officer.Answers{"language": {"en"},
+	sent, err = submitForm(ctx, operator, hotline.KindAlert, in, form.Answers{"language": {"en"},
 		"text":     {"A hijacked server in our territory attacks your hospital portal."},
 		"releaser": {s.xa.Officer("R1").Name}})
 	if err != nil {

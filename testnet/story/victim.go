@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -52,13 +52,13 @@ func appendToFeed(w *network.Network, lines string) error {
 
 // submitForm fills a form about a hit or a statement, signs it and sends it.
 func submitForm(ctx context.Context, o *network.Officer, kind hotline.Kind, subjectID string,
-	a officer.Answers) (*view.Sent, error) {
+	a form.Answers) (*view.Sent, error) {
 	s, err := network.OpenSession(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
-	f := officer.FormOf(kind)
+	f := form.Of(kind)
 	m, err := s.Composer().Fill(ctx, f, subjectID, a)
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func (s *scenario) playStoppedAttack(ctx context.Context) error {
 		return err
 	}
 	inquiry, err := s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInquiry, hit.Key,
-		officer.Answers{"request": {"stop"}},
+		form.Answers{"request": {"stop"}},
 		"XB asks XA to stop it; address, port and time go along",
 		"nothing went out without two officers, nothing was retyped, and no state was accused")
 	if err != nil {
@@ -92,7 +92,7 @@ func (s *scenario) playStoppedAttack(ctx context.Context) error {
 		return err
 	}
 	_, err = s.sendAndAcknowledge(ctx, s.xb, s.xa, hotline.KindInformation, inquiry.ID.String(),
-		officer.Answers{"traffic": {"ended"}},
+		form.Answers{"traffic": {"ended"}},
 		"XB confirms: the traffic has ended",
 		"the victim's word is on record beside the word of the state that it asked")
 	return err
@@ -107,13 +107,13 @@ func (s *scenario) canPlayStoppedAttack() bool {
 func (s *scenario) forwardInquiryToXC(ctx context.Context, inquiry *hotline.Statement) error {
 	xc, id := s.w.Parties[2], inquiry.ID.String()
 	_, err := s.sendAndAcknowledge(ctx, s.xa, s.xb, hotline.KindReply, id,
-		officer.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(xc.Code)}},
+		form.Answers{"outcome": {"stop=leads-on"}, "leads-to": {string(xc.Code)}},
 		"XA replies: the address is leased to a provider in XC",
 		"the outcome is in the signed header, where an auditor counts it; the name of XC is sealed")
 	if err != nil {
 		return err
 	}
-	onward, err := s.sendAndAcknowledge(ctx, s.xa, xc, hotline.KindInquiry, "", officer.Answers{"onward": {id}},
+	onward, err := s.sendAndAcknowledge(ctx, s.xa, xc, hotline.KindInquiry, "", form.Answers{"onward": {id}},
 		"XA passes the request on to XC, without the victim's address",
 		"XC gets what it needs to find the subscriber, and does not learn who was attacked")
 	if err != nil {
@@ -122,7 +122,7 @@ func (s *scenario) forwardInquiryToXC(ctx context.Context, inquiry *hotline.Stat
 	if err := s.stopAttack(ctx, xc, s.xa, onward); err != nil {
 		return err
 	}
-	_, err = s.sendAndAcknowledge(ctx, s.xa, s.xb, hotline.KindReply, id, officer.Answers{"outcome": {"stop=done"}},
+	_, err = s.sendAndAcknowledge(ctx, s.xa, s.xb, hotline.KindReply, id, form.Answers{"outcome": {"stop=done"}},
 		"XA passes that on to XB", "a final reply has an outcome for every request")
 	return err
 }
@@ -154,7 +154,7 @@ func (s *scenario) stopAttack(ctx context.Context, p, asker *network.Party, inqu
 		fmt.Sprintf("%s: %s", s.report.AbuseReport, r.Traffic.WithoutTargets().Rows[0]),
 		"source port and exact time let a provider find one subscriber behind a shared address")
 	_, err = s.sendAndAcknowledge(ctx, p, asker, hotline.KindReply, inquiry.ID.String(),
-		officer.Answers{"outcome": {"stop=done"}},
+		form.Answers{"outcome": {"stop=done"}},
 		fmt.Sprintf("the provider cuts the host off, and %s replies: stopped", p.Code),
 		"the record shows that a state says it has acted, not only that it has answered")
 	return err
@@ -163,7 +163,7 @@ func (s *scenario) stopAttack(ctx context.Context, p, asker *network.Party, inqu
 // sendAndAcknowledge has an operator fill in a form, and a releaser countersign if the kind needs
 // it. The addressee then receives the statement, and acknowledges it if that is required.
 func (s *scenario) sendAndAcknowledge(ctx context.Context, from, to *network.Party, kind hotline.Kind,
-	subjectID string, answers officer.Answers, stepAction, stepConclusion string) (*hotline.Statement, error) {
+	subjectID string, answers form.Answers, stepAction, stepConclusion string) (*hotline.Statement, error) {
 	if len(kind.Rules().Authors) == 2 {
 		answers["releaser"] = []string{from.Officer("R1").Name}
 	}

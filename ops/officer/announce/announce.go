@@ -12,6 +12,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
@@ -25,7 +28,7 @@ const maxSearched = 10_000
 // Sent returns our party's statements of a kind, newest first. all is false if there may be older
 // ones.
 func Sent(ctx context.Context, s *officer.Session, kind hotline.Kind) (ours []desk.InboxItem, all bool, err error) {
-	v, err := s.Connection().List(ctx, &officer.Filter{Kinds: []hotline.Kind{kind}}, maxSearched, 0)
+	v, err := s.Connection().List(ctx, &group.Filter{Kinds: []hotline.Kind{kind}}, maxSearched, 0)
 	if err != nil {
 		return nil, false, err
 	}
@@ -34,7 +37,7 @@ func Sent(ctx context.Context, s *officer.Session, kind hotline.Kind) (ours []de
 
 // MaySend reports whether the convention and the officer's roles allow a kind of statement.
 func MaySend(s *officer.Session, kind hotline.Kind) bool {
-	return s.Profile().MaySign(&officer.Form{Kind: kind})
+	return s.Profile().MaySign(&form.Form{Kind: kind})
 }
 
 // Lists holds a party's own lists. An empty one is not sent.
@@ -44,7 +47,7 @@ type Lists struct {
 }
 
 // OwnNetworks returns the party's networks by an officer's settings.
-func OwnNetworks(s *officer.Settings) (list []netip.Prefix) {
+func OwnNetworks(s *profile.Settings) (list []netip.Prefix) {
 	for _, text := range s.Prefixes {
 		p, _ := sensor.ParsePrefix(text) // checked when the settings were read
 		list = append(list, p)
@@ -73,7 +76,7 @@ func (l Lists) Unsent(ctx context.Context, s *officer.Session) (unsent Lists, er
 
 // Send sends the lists to all parties.
 func (l Lists) Send(ctx context.Context, s *officer.Session) (err error) {
-	all := []hotline.Party{officer.Everybody}
+	all := []hotline.Party{form.Everybody}
 	if len(l.Contacts) > 0 {
 		_, err = s.Signer().SendContacts(ctx, l.Contacts, all)
 	}

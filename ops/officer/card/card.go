@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -66,10 +67,10 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	case args[0] == "duty":
 		return []Card{d.plainTextDutyCard()}, nil
 	case p == d.Self || d.Docs.Directory(p) == nil || d.conventionInForce().Member(p) == nil:
-		return nil, officer.Refuse(hotline.CodeNotFound, "see hotline documents",
+		return nil, fault.Refuse(hotline.CodeNotFound, "see hotline documents",
 			"%q is neither duty nor another party of the convention", args[0])
 	case d.conventionInForce().Observes(p):
-		return nil, officer.Refuse(hotline.CodeObserver, "nothing is sent to it",
+		return nil, fault.Refuse(hotline.CodeObserver, "nothing is sent to it",
 			"%s only observes: there is nothing to do without a line to it", p)
 	}
 	return []Card{d.plainTextOutageCard(p)}, nil

@@ -15,7 +15,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -121,7 +121,7 @@ func readContactsFile(home, name string) ([]Contact, error) {
 		list, err = ParseContacts(text)
 	}
 	if err != nil {
-		return nil, officer.Refuse(officer.CodeFile, "correct the file", "%s: %v", path, err)
+		return nil, fault.Refuse(fault.CodeFile, "correct the file", "%s: %v", path, err)
 	}
 	return list, nil
 }
@@ -138,7 +138,7 @@ func readOwnAndReceivedContacts(home string) ([]Contact, error) {
 		return nil, err
 	}
 	if list = withReceived(list, received); list == nil {
-		return nil, officer.Refuse(officer.CodeFile, "write it: hotline card --help shows its form",
+		return nil, fault.Refuse(fault.CodeFile, "write it: hotline card --help shows its form",
 			"contacts: %s holds no number", filepath.Join(home, ContactsFile))
 	}
 	return list, nil
@@ -174,7 +174,7 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 		list = append(list, point)
 	}
 	if list == nil {
-		return nil, officer.Refuse(officer.CodeFile, "add them: hotline card --help shows the form",
+		return nil, fault.Refuse(fault.CodeFile, "add them: hotline card --help shows the form",
 			"%s has no numbers of %s", ContactsFile, p)
 	}
 	return list, nil

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -37,7 +37,7 @@ func NamedBook(home string, l codebook.Language) (*codebook.Book, error) {
 		names, err = parseNames(text, l)
 	}
 	if err != nil {
-		return b, officer.Refuse(officer.CodeFile, "correct the file: hotline card --help shows its form",
+		return b, fault.Refuse(fault.CodeFile, "correct the file: hotline card --help shows its form",
 			"states have no names: %s: %v", path, err)
 	}
 	return b.WithNames(names), nil

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
@@ -323,7 +324,7 @@ func TestCasesFollowAThirdStatesReports(t *testing.T) {
 			p.desks["XC"].send(hotline.KindThirdPartyReport, nil, "case="+p.id.ID.String(), "to=XB", "concerned=XA",
 				"state="+state, "text=News.")
 			_, err := i.Cases.Read(p.Context(), i.Session)
-			list := i.Profile().ListCases(&i.Cases, officer.CaseFilter{Open: true}, nil, 1)
+			list := i.Profile().ListCases(&i.Cases, cases.CaseFilter{Open: true}, nil, 1)
 			if err != nil || (list.Total == 1) != (state == "ongoing") {
 				p.Errorf("%s: %d open cases, %v", state, list.Total, err)
 			}
@@ -342,7 +343,7 @@ func TestCasesFollowFinalReports(t *testing.T) {
 				p.acknowledge()
 				i, index := p.desks["XB"].session(), new(officer.Cases)
 				_, err := index.Read(p.Context(), i.Session)
-				list := i.Profile().ListCases(index, officer.CaseFilter{Open: true}, nil, 1)
+				list := i.Profile().ListCases(index, cases.CaseFilter{Open: true}, nil, 1)
 				if err != nil || list.Total != want {
 					p.Errorf("%d open cases, want %d: %v", list.Total, want, err)
 				}

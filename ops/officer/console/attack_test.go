@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -43,8 +44,8 @@ func (b *farBrowser) must(err error) {
 }
 
 // answersOf reads answers of the form name=value.
-func answersOf(pairs ...string) officer.Answers {
-	a := officer.Answers{}
+func answersOf(pairs ...string) form.Answers {
+	a := form.Answers{}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")
 		a[name] = append(a[name], value)
@@ -57,7 +58,7 @@ func answersOf(pairs ...string) officer.Answers {
 
 func (b *farBrowser) send(k hotline.Kind, about *hotline.Statement, pairs ...string) *hotline.Statement {
 	b.Helper()
-	s, form, id := b.session(), officer.FormOf(k), ""
+	s, form, id := b.session(), form.Of(k), ""
 	if about != nil {
 		id = about.ID.String()
 	}
@@ -268,7 +269,7 @@ func TestRequestToStopIsNotDueLater(t *testing.T) {
 			xa.liaison.shows(path, prose.English("situation.due-reply"), "!We wait for")
 		}
 		alert := xa.warn([]string{"XB"})[0]
-		g, err := xb.session().Composer().Guide(xb.Context(), officer.FormOf(hotline.KindInquiry), alert.ID.String(), nil)
+		g, err := xb.session().Composer().Guide(xb.Context(), form.Of(hotline.KindInquiry), alert.ID.String(), nil)
 		xb.must(err)
 		q := xb.send(hotline.KindInquiry, nil, "re="+alert.ID.String(), "to=XA", "request=stop", "question=Stop it.")
 		if g.Message.Precedence != hotline.Immediate || q.Header.Precedence != hotline.Immediate {

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -22,7 +22,7 @@ func TestWarningToEveryoneTakesTwoSignatures(t *testing.T) {
 	b := newParties(t, hotline.Suite2, further...).open("O1", false, "hotline")
 	b.Browser.Get("/warn/hotline").Has(`value="all"`)
 	review := b.Browser.Post("/warn/hotline",
-		append([]string{"do", "review", "to", officer.Everybody, "text", "A worm spreads."}, allYes...)...)
+		append([]string{"do", "review", "to", form.Everybody, "text", "A worm spreads."}, allYes...)...)
 	b.Browser.Post(review.Link("/sheet/"))
 	drafts := b.Group.Drafts()
 	if len(drafts) != 3 {

@@ -18,9 +18,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
@@ -324,7 +324,7 @@ func TestUnsentListInTheBrowser(t *testing.T) {
 		const roomOfLists = 48
 		var other *view.Sent
 		for n := range roomOfLists {
-			m, err := s.Composer().Fill(t.Context(), officer.FormOf(hotline.KindInquiry), "",
+			m, err := s.Composer().Fill(t.Context(), form.Of(hotline.KindInquiry), "",
 				answersOf("to=XA", "releaser=XB-R1", fmt.Sprint("question=Question ", n)))
 			drafter.must(err)
 			other, err = s.Signer().Deliver(t.Context(), m)

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/quick"
@@ -102,7 +103,7 @@ func BenchmarkListsOfAttacks(b *testing.B) {
 			g.run(g.operator)
 			g.Until("/", `id="attack-`)
 			i := g.Console.site.Sessions.Current()[0]
-			for !i.FindCases(officer.CaseFilter{}, 0).Whole {
+			for !i.FindCases(cases.CaseFilter{}, 0).Whole {
 				i.Refresh(b.Context())
 			}
 			b.Run("now", func(b *testing.B) {

@@ -7,10 +7,10 @@ import (
 	"net/url"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // A locked desk changes nothing. guardLock stands before every view, so a new route that takes a
@@ -99,7 +99,7 @@ func handleUnlock(r *web.Request) (*web.Response, error) { return web.Redirect(r
 
 // holdPost asks for the passphrase. The post is repeated with it only if the page can name the act:
 // a passer-by may have pressed the button, and left the page for the officer to find.
-func holdPost(r *web.Request, i *session.Session, failure *officer.Failure) (*web.Response, error) {
+func holdPost(r *web.Request, i *session.Session, failure *fault.Failure) (*web.Response, error) {
 	// A browser shows no answer until it has sent all.
 	defer io.Copy(io.Discard, r.Body)
 	if r.IsUpload() {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/console/internal/web"
 )
 
@@ -139,7 +139,7 @@ func TestLockCommandLocksTheDesk(t *testing.T) {
 	b := newBed(t, "O1")
 	for range 2 {
 		b.Browser.Get("/warn").Lacks(isLockedPage)
-		_, err := officer.Lock(b.Console.Sessions[0].Settings.Home)
+		_, err := agent.StopSigning(b.Console.Sessions[0].Settings.Home)
 		b.must(err)
 		b.answerLock(b.Browser.Get("/warn"), passphrase)
 	}

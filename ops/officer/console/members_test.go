@@ -15,7 +15,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/far"
@@ -263,7 +264,7 @@ func (m *meeting) wantNoRefusal(act string, page element) {
 }
 
 func (m *meeting) logOf(party string) []desk.InboxItem {
-	v, err := m.desks[party+"-L1"].session().Connection().List(m.Context(), &officer.Filter{}, 10_000, 0)
+	v, err := m.desks[party+"-L1"].session().Connection().List(m.Context(), &group.Filter{}, 10_000, 0)
 	m.must(err)
 	return v.Items
 }
@@ -379,9 +380,9 @@ func (m *meeting) findOffers(name string) (list []offer) {
 	return list
 }
 
-func formOfPath(path string) *officer.Form {
+func formOfPath(path string) *form.Form {
 	kind, _ := hotline.KindByName(filepath.Base(path))
-	return officer.FormOf(kind)
+	return form.Of(kind)
 }
 
 // followOffers follows all that the desks offer now. An offer that an earlier act has ended is left

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -299,8 +300,8 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 	defer c.noteCorrection(len(c.moves))
 	ctx, act := desk.BeginAct(c.Context())
 	defer act.End()
-	m, err := c.operator.Composer().Fill(ctx, officer.FormOf(hotline.KindSupplement), c.anyOf(hotline.KindAlert).ID.String(),
-		officer.Answers{"text": {"We erred."}, "wrong": {wrong}, "releaser": {"XA-R1"}})
+	m, err := c.operator.Composer().Fill(ctx, form.Of(hotline.KindSupplement), c.anyOf(hotline.KindAlert).ID.String(),
+		form.Answers{"text": {"We erred."}, "wrong": {wrong}, "releaser": {"XA-R1"}})
 	c.must(err)
 	sent, err := c.operator.Signer().Deliver(ctx, m)
 	c.must(err)

@@ -12,7 +12,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -30,13 +32,13 @@ func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 	st := b.alert()
 	b.Group.Take(st)
 	known := map[string]bool{}
-	for n := range officer.Forms {
-		f := &officer.Forms[n]
+	for n := range form.Forms {
+		f := &form.Forms[n]
 		about := ""
 		if f.About != "" && f.Kind != hotline.KindDetection {
 			about = st.ID.String()
 		}
-		usual := officer.Answers{}
+		usual := form.Answers{}
 		for _, q := range i.Composer().Choices(f, nil) {
 			usual[q.Name] = []string{right(&q)}
 		}
@@ -49,7 +51,7 @@ func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 					_, err = i.PrepareMessages(t.Context(), m)
 				}
 				if err != nil {
-					readAlike(t, officer.Explain(err), known)
+					readAlike(t, fault.Explain(err), known)
 				}
 			}
 		}
@@ -60,7 +62,7 @@ func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 }
 
 // right returns an answer that a question takes.
-func right(q *officer.Question) string {
+func right(q *guide.Question) string {
 	switch {
 	case len(q.Usual) > 0:
 		return q.Usual[0]
@@ -82,7 +84,7 @@ var idOrQuotation = regexp.MustCompile(`[0-9a-f]{8,}|"[^"]*"`)
 
 // readAlike fails the test if a refusal without its own words for a technician shows English words
 // in another language.
-func readAlike(t *testing.T, f *officer.Failure, known map[string]bool) {
+func readAlike(t *testing.T, f *fault.Failure, known map[string]bool) {
 	t.Helper()
 	english, _, _ := f.In(codebook.Open(codebook.English))
 	kind := idOrQuotation.ReplaceAllString(english, "")
@@ -119,7 +121,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 		}
 	}
 	for _, code := range codes {
-		f := officer.Explain(&hotline.Refusal{Code: hotline.Code(code), Text: "the words of the node"})
+		f := fault.Explain(&hotline.Refusal{Code: hotline.Code(code), Text: "the words of the node"})
 		for _, l := range codebook.Languages {
 			text, next, detail := f.In(codebook.Open(l))
 			// a lost connection keeps its technical detail separate

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Promise: the forms of the rota take each answer up to its limit, and refuse one beyond it with
@@ -31,7 +31,7 @@ func TestRotaFormsNameAWrongAnswer(t *testing.T) {
 			page.Link("/sheet/")
 			continue
 		}
-		want := officer.Explain(officer.SayWrong(c.field, c.cause)).Text
+		want := fault.Explain(fault.SayWrong(c.field, c.cause)).Text
 		if strings.Contains(page.Text, "/sheet/") || !strings.Contains(strings.ToLower(page.Text), strings.ToLower(want)) {
 			t.Errorf("%s = %q is not refused with %q", c.field, c.value, want)
 		}

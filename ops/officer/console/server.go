@@ -19,13 +19,14 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/docs/handbook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/console/internal/write"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/query"
 )
 
 // Open listens on loopback and writes the entry file. The caller must call Run, which ends both.
@@ -40,7 +41,7 @@ func Open(o Options) (*Console, error) {
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
 		if names[name] {
-			return nil, officer.Refuse(officer.CodeFile, "give each a name of its own: instrument in profile.toml",
+			return nil, fault.Refuse(fault.CodeFile, "give each a name of its own: instrument in profile.toml",
 				"two instruments have the name %s", name)
 		}
 		names[name] = true
@@ -54,7 +55,7 @@ func Open(o Options) (*Console, error) {
 		return nil, err
 	}
 	if c.listeners, err = listenLoopback(listenTCP, o.Port); err != nil {
-		return nil, officer.Refuse(officer.CodeFile,
+		return nil, fault.Refuse(fault.CodeFile,
 			"choose another --port, or leave it out to get a free one", "%v", err)
 	}
 	if o.ByAddress {
@@ -122,7 +123,7 @@ func (c *Console) handler() http.Handler {
 	mux.Handle("GET /files/", http.StripPrefix("/files/", http.FileServerFS(files)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		c.respond(w, r, func(*web.Request) (*web.Response, error) {
-			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+			return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 		})
 	})
 	return c.auth.RequireSession(mux)
@@ -137,7 +138,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View)
 	c.fetchAhead(in)
 	v, err := guardLock(in, show)
 	if err != nil {
-		v = web.ErrorView(in, officer.DoubtIfStale(in.Context(), err), "")
+		v = web.ErrorView(in, query.DoubtIfStale(in.Context(), err), "")
 	}
 	if v.Cookie != nil {
 		http.SetCookie(w, v.Cookie)

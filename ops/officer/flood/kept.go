@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
@@ -56,9 +57,9 @@ type job struct {
 	Party hotline.Party `json:"party"`
 	Step  Step          `json:"step"`
 	// Answers fill the form of the step.
-	Answers   officer.Answers `json:"answers"`
-	List      string          `json:"list"`                 // all rows, as CSV
-	NeedsList bool            `json:"needs_list,omitempty"` // the request holds only a sample of them
+	Answers   form.Answers `json:"answers"`
+	List      string       `json:"list"`                 // all rows, as CSV
+	NeedsList bool         `json:"needs_list,omitempty"` // the request holds only a sample of them
 	// FloodLabel is the widest label that a request in a new case may get by default, or 0.
 	FloodLabel hotline.TLP `json:"flood_label,omitempty"`
 	// Replaces is the draft of a partial act that is withdrawn for this request.

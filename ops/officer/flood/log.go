@@ -176,7 +176,7 @@ func quoteLine(b *codebook.Book, n int, text string) string {
 type Question struct {
 	Text, Example string
 	// Ways holds an Answer for [Reading], with its Words. None is a default.
-	Ways []officer.Choice
+	Ways []form.Choice
 	// Typed, unless it is nil, returns the answer for a zone or a day that the officer has typed,
 	// or "" if the text is none.
 	Typed func(text string) string
@@ -209,9 +209,9 @@ func (l *Log) Questions(f *view.Formatter) (list []Question) {
 	return list
 }
 
-func waysOf(f *view.Formatter, d *reading.Doubt) (ways []officer.Choice) {
+func waysOf(f *view.Formatter, d *reading.Doubt) (ways []form.Choice) {
 	for _, way := range d.Ways {
-		ways = append(ways, officer.Choice{Answer: strings.TrimPrefix(way.Answer, "#! "), Words: describeWay(f, d, way)})
+		ways = append(ways, form.Choice{Answer: strings.TrimPrefix(way.Answer, "#! "), Words: describeWay(f, d, way)})
 	}
 	return ways
 }

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
@@ -246,7 +247,7 @@ func (p *Plan) build(ctx context.Context, s *officer.Session, x *item) error {
 	if x.Step == GoesOn {
 		kind = hotline.KindInformation
 	}
-	m, err := s.Composer().Fill(ctx, officer.FormOf(kind), "", x.job.Answers)
+	m, err := s.Composer().Fill(ctx, form.Of(kind), "", x.job.Answers)
 	if err != nil {
 		return err
 	}
@@ -280,7 +281,7 @@ func (p *Plan) findReleaser() error {
 
 	if name := p.act.Releaser; name != "" {
 		p.Releaser = p.log.Directory().OfficerByName(name)
-		return p.session.Composer().CheckChoices(officer.FormOf(hotline.KindInquiry), officer.Answers{schema.Releaser: {name}})
+		return p.session.Composer().CheckChoices(form.Of(hotline.KindInquiry), form.Answers{schema.Releaser: {name}})
 	}
 	if hasLists {
 		return fault.Say(hotline.CodeMissingAuthor, fault.SecondOfficer, "two-officers", "kind", hotline.KindEvidence)
@@ -291,7 +292,7 @@ func (p *Plan) findReleaser() error {
 // proposedReleaser returns the officer whom the form of a request proposes, or "". It also holds
 // for a round without a request, whose lists still need a release.
 func (p *Plan) proposedReleaser() string {
-	for _, q := range p.session.Composer().Choices(officer.FormOf(hotline.KindInquiry), officer.Answers{}) {
+	for _, q := range p.session.Composer().Choices(form.Of(hotline.KindInquiry), form.Answers{}) {
 		if q.Name == schema.Releaser && len(q.Usual) == 1 {
 			return q.Usual[0]
 		}

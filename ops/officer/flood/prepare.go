@@ -44,7 +44,7 @@ type Choice struct {
 	NewCases bool
 	// Answers are those to the form of an inquiry that hold for all states, such as the releaser,
 	// the title and the officer's words. By default each state is asked to stop, as IMMEDIATE.
-	Answers officer.Answers
+	Answers form.Answers
 }
 
 // setByState lists the answers that differ between states, and so cannot be given for all.
@@ -485,7 +485,7 @@ func (n *NotSent) File() []byte {
 
 // answersFor returns the answers to the form of a job, with the sample of its rows. c is nil for a
 // new case.
-func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) officer.Answers {
+func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) form.Answers {
 	given := d.Answers
 	words := slices.Concat(form.NonEmptyValues(given, schema.Question), form.NonEmptyValues(given, schema.Text))
 	language := given.Text(schema.Language)
@@ -498,7 +498,7 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 	if sample.Omitted > 0 {
 		closing = append(closing, say("write.flood-sample"))
 	}
-	a := officer.Answers{}
+	a := form.Answers{}
 	if j.Step == GoesOn {
 		for _, name := range []string{schema.Precedence, schema.TLP, schema.AllowAddress} {
 			a[name] = given[name]

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -69,8 +70,8 @@ func TestListWaitsWhileItsSampleIsCorrected(t *testing.T) {
 			b.Errorf("before the correction: %q", texts)
 		}
 
-		m, err := b.drafter.Composer().Fill(b.Context(), officer.FormOf(hotline.KindSupplement), word.String(),
-			officer.Answers{schema.Wrong: {wrong}, schema.Releaser: {"XB-R1"}})
+		m, err := b.drafter.Composer().Fill(b.Context(), form.Of(hotline.KindSupplement), word.String(),
+			form.Answers{schema.Wrong: {wrong}, schema.Releaser: {"XB-R1"}})
 		b.must(err)
 		_, err = b.drafter.Signer().Deliver(b.Context(), m)
 		b.must(err)

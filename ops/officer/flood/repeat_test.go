@@ -19,7 +19,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
@@ -96,7 +99,7 @@ func (b *flooded) prepare(s *officer.Session, target, log string) *flood.Plan {
 	counts, err := flood.Read(b.Context(), s, flood.Reading{Open: open})
 	b.must(err)
 	plan, err := flood.Prepare(b.Context(), s, b.format, counts, flood.Choice{Least: 1,
-		Targets: flood.Targets{Server: target}, Answers: officer.Answers{schema.Releaser: {"XB-R1"}}})
+		Targets: flood.Targets{Server: target}, Answers: form.Answers{schema.Releaser: {"XB-R1"}}})
 	b.must(err)
 	return plan
 }
@@ -335,7 +338,7 @@ func TestTwoRepetitionsSignOnce(t *testing.T) {
 			})
 			first, second := b.prepare(b.drafter, target, log), b.prepare(b.drafter, target, log)
 			b.send(first)
-			if err := second.Send(b.Context(), b.drafter, officer.Consent{}); err != nil && officer.Explain(err).Code != string(hotline.CodeDuplicate) {
+			if err := second.Send(b.Context(), b.drafter, officer.Consent{}); err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 				b.Fatal(err)
 			}
 			b.releaseOnce()
@@ -349,7 +352,7 @@ func TestFloodNamesTheStateOfAnotherConvention(t *testing.T) {
 	withFloods(t, func(b *flooded) {
 		other := filepath.Join(b.drafter.Settings.Home, "nuclear")
 		b.must(os.Mkdir(other, 0o700))
-		b.must(os.WriteFile(filepath.Join(other, officer.SettingsFile),
+		b.must(os.WriteFile(filepath.Join(other, profile.SettingsFile),
 			fmt.Appendf(nil, "party = 'XB'\nconvention = '%s'\n", hotline.ID{1}), 0o600))
 		b.must(os.WriteFile(filepath.Join(other, "networks-received.json"), []byte(`{"XD": "100.40.0.0/24\n"}`), 0o600))
 		log := strings.ReplaceAll(logOfNow(), networks["XC"], "100.40.0")

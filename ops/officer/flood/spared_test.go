@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/courier"
+	"example.org/hotline/ops/officer/profile"
 )
 
 // Promise: a saved list marks what its receiver spares, in a column at the end, or is not saved. The
@@ -25,7 +27,7 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 		b.releaseOnce()
 		time.Sleep(time.Minute)
 		home := b.states["XA"].Settings.Home
-		ownList, settings := filepath.Join(home, "spared.txt"), filepath.Join(home, officer.SettingsFile)
+		ownList, settings := filepath.Join(home, "spared.txt"), filepath.Join(home, profile.SettingsFile)
 		text, err := os.ReadFile(settings)
 		b.must(err)
 		b.must(os.WriteFile(settings, append([]byte("spared = 'spared.txt'\n"), text...), 0o600))
@@ -43,7 +45,7 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 		}
 
 		b.must(os.WriteFile(ownList, []byte("100.20.0.7\n"), 0o600))
-		read := func(saved *officer.SavedFile, err error) (*officer.SavedFile, string) {
+		read := func(saved *courier.SavedFile, err error) (*courier.SavedFile, string) {
 			b.must(err)
 			text, err := os.ReadFile(saved.Path)
 			b.must(err)

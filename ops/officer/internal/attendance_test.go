@@ -6,7 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -16,8 +17,8 @@ func TestAttendanceIsSignedInEnglishAndReadInAnyLanguage(t *testing.T) {
 	const line = "We will not take part in the consultations."
 	d := newMemoryDesk(t)
 	call := d.say("XB", "XA", hotline.KindConsult, &hotline.Consult{Subject: "Meet."})
-	answers := func(attendance, words string) officer.Answers {
-		return officer.Answers{"attendance": {attendance}, "text": {words}, "disposition": {"final"}, "releaser": {"XA-R1"}}
+	answers := func(attendance, words string) form.Answers {
+		return form.Answers{"attendance": {attendance}, "text": {words}, "disposition": {"final"}, "releaser": {"XA-R1"}}
 	}
 	french := &view.Formatter{Book: codebook.Open(codebook.French)}
 	for _, c := range []struct{ attendance, words, signed string }{
@@ -41,7 +42,7 @@ func TestAttendanceIsSignedInEnglishAndReadInAnyLanguage(t *testing.T) {
 		t.Error("the reply to an inquiry asks about consultations")
 	}
 	for about, word := range map[*hotline.Statement]string{inquiry: "take-part", call: "perhaps"} {
-		if _, err := d.tryForm(hotline.KindReply, about, answers(word, "Yes.")); err == nil || officer.Explain(err).Field != "attendance" {
+		if _, err := d.tryForm(hotline.KindReply, about, answers(word, "Yes.")); err == nil || fault.Explain(err).Field != "attendance" {
 			t.Errorf("%s to a %s: %v", word, about.Header.Kind, err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
@@ -194,7 +195,7 @@ func TestGravestAttackComesFirst(t *testing.T) {
 		return nil
 	}
 	for range 2 {
-		if list := d.session.Profile().ListCases(index, officer.CaseFilter{Open: true}, nil, 9); list.Total != 3 {
+		if list := d.session.Profile().ListCases(index, cases.CaseFilter{Open: true}, nil, 9); list.Total != 3 {
 			t.Errorf("%d cases are open, want 3", list.Total)
 		}
 		if got, _ := d.rows(index); got != want {

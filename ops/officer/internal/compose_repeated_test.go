@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Promise: a row that the program repeats never gets a wider label. It is left out, unless that
@@ -17,7 +17,7 @@ func TestRepeatedRowKeepsItsLabel(t *testing.T) {
 	request := d.say("XA", "XB", hotline.KindInquiry, inquiryAbout(firstSource, thirdSource), toStop, withLabel(hotline.TLPGreen))
 	d.addSource(request, secondSource, withLabel(hotline.TLPRed))
 
-	m := d.fillForm(hotline.KindInquiry, nil, officer.Answers{"to": {"XB"}, "case": {request.ID.String()}, "tlp": {"GREEN"},
+	m := d.fillForm(hotline.KindInquiry, nil, form.Answers{"to": {"XB"}, "case": {request.ID.String()}, "tlp": {"GREEN"},
 		"request": {"stop"}, "question": {"Again?"}, "releaser": {"XA-R1"}})
 	d.expectListed(m, hotline.KindInquiry, firstSource, thirdSource)
 	if m.TLP != hotline.TLPGreen || !hasRemark(m, "rows-stricter") {
@@ -39,7 +39,7 @@ func TestOnlyNewSourcesArePassedOn(t *testing.T) {
 	received, onward := d.passOn()
 	d.addSource(received, secondSource)
 	m := d.fillForm(hotline.KindInformation, nil,
-		officer.Answers{"to": {"XC"}, "case": {onward.ID.String()}, "onward": {received.ID.String()}, "text": {"More."}})
+		form.Answers{"to": {"XC"}, "case": {onward.ID.String()}, "onward": {received.ID.String()}, "text": {"More."}})
 	d.expectListed(m, hotline.KindInformation, secondSource)
 	if holds(m, attacked) {
 		t.Errorf("the victim is named: %+v", m.Body)
@@ -57,7 +57,7 @@ func TestTakenBackAddressNeedsNaming(t *testing.T) {
 	}
 	wrong, right := warn(firstSource, secondSource), warn(firstSource)
 	d.say("XB", "XA", hotline.KindRetract, &hotline.Words{Text: "Wrong."}, in, hotlinetest.Re(wrong.ID), hotlinetest.Reason("mistaken"))
-	a := officer.Answers{"to": {"XB"}, "traffic": {"continues"}}
+	a := form.Answers{"to": {"XB"}, "traffic": {"continues"}}
 	if got := d.choices(hotline.KindInformation, right, a)[schema.StillSeen]; !slices.Equal(got, []string{secondSource}) {
 		t.Errorf("the officer can name %q", got)
 	}

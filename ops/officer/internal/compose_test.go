@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -241,6 +240,6 @@ func TestEverybodyNamesWhoIsLeftOut(t *testing.T) {
 	d.must(errors.Join(documents.Add(d.session.Convention().Raw), documents.Add(d.parties["XA"].Directory(1).Raw),
 		documents.Add(d.parties["XB"].Directory(1).Raw)))
 	d.session.Documents = documents
-	m := d.fillForm(hotline.KindText, nil, officer.Answers{"to": {officer.Everybody}, "text": {"Good morning."}})
+	m := d.fillForm(hotline.KindText, nil, form.Answers{"to": {form.Everybody}, "text": {"Good morning."}})
 	d.wantAll("the cautions", strings.Join(m.ObservationCautions(inEnglish().Book), " "), "XC")
 }

@@ -7,13 +7,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/review"
 )
 
 // isPassedOn reports whether a message to XC with this text is stopped for another party's secret.
 func (d *memoryDesk) isPassedOn(text string) bool {
-	m := d.fillForm(hotline.KindText, nil, officer.Answers{"to": {"XC"}, "text": {text}})
+	m := d.fillForm(hotline.KindText, nil, form.Answers{"to": {"XC"}, "text": {text}})
 	return d.review(m).Texts(review.PassedOn) != nil && m.TLP == hotline.TLPRed
 }
 
@@ -33,7 +33,7 @@ func TestOnlyOurOwnObservationFreesAValue(t *testing.T) {
 		d.say("XB", "XA", hotline.KindInquiry, inquiryAbout(firstSource), withLabel(hotline.TLPRed))
 		at := time.UnixMilli(int64(hotlinetest.Epoch)).Add(c.later).UTC().Format(time.RFC3339)
 		m := d.fillForm(hotline.KindDetection, nil,
-			officer.Answers{"status": {c.status}, "observation": {at + " " + firstSource + " -> " + attacked}})
+			form.Answers{"status": {c.status}, "observation": {at + " " + firstSource + " -> " + attacked}})
 		d.say("XA", "", hotline.KindDetection, m.Body, func(h *hotline.Header) {
 			h.To, h.Status, h.TLP, h.Detected = nil, m.Status, cmp.Or(m.TLP, hotline.TLPAmber), h.Issued
 		})

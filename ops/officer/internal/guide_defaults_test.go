@@ -21,7 +21,7 @@ import (
 // proposed returns the answer that a form proposes for a question.
 func (d *memoryDesk) proposed(k hotline.Kind, about *hotline.Statement, name string) string {
 	d.Helper()
-	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(k), about.ID.String(), nil)
+	g, err := d.session.Composer().Guide(d.Context(), form.Of(k), about.ID.String(), nil)
 	d.must(err)
 	for _, q := range g.Questions {
 		if q.Name == name {
@@ -50,7 +50,7 @@ func TestRefusalIsPassedBackAsTheirs(t *testing.T) {
 	d := newMemoryDesk(t)
 	received, onward := d.passOn()
 	d.answer(onward, hotline.ResultRefused)
-	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
+	m := d.fillForm(hotline.KindReply, received, form.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
 	if !holds(m, inEnglish().Text("write.refused-further")) {
 		t.Errorf("%+v", m.Body)
 	}
@@ -65,7 +65,7 @@ func TestReasonInOwnWordsIsNotDroppedSilently(t *testing.T) {
 	d.say("XC", "XA", hotline.KindReply, &hotline.Reply{Text: "It is an embassy's.", Ground: other},
 		answering(onward, hotline.ResultRefused))
 	m := d.fillForm(hotline.KindReply, received,
-		officer.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
+		form.Answers{"outcome": {"stop=refused"}, "ground": {"other"}, "releaser": {"XA-R1"}})
 	cautions := strings.Join(textsOf(d.review(m).Cautions), " ")
 	if !holds(m, inEnglish().Text("write.reason-not-passed")) || holds(m, "embassy") ||
 		!strings.Contains(cautions, inEnglish().Text("write.check-further-reason")) {
@@ -80,15 +80,15 @@ func TestResultIsPassedBackAsTheirsAgain(t *testing.T) {
 	for _, c := range []struct {
 		theirs hotline.Result
 		body   hotline.Body
-		ours   officer.Answers
+		ours   form.Answers
 		want   string
 	}{
 		{hotline.ResultNotOurs, &hotline.Words{Text: "No."},
-			officer.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.disowned-further")},
+			form.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.disowned-further")},
 		{hotline.ResultNotFound, &hotline.Words{Text: "No."},
-			officer.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.not-found-further")},
+			form.Answers{"outcome": {"stop=not-found"}}, inEnglish().Text("write.not-found-further")},
 		{hotline.ResultRefused, &hotline.Reply{Text: "No.", Ground: 1},
-			officer.Answers{"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
+			form.Answers{"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
 			inEnglish().Text("write.refused-further")},
 	} {
 		for _, repeated := range []bool{false, true} {
@@ -121,7 +121,7 @@ func TestRefusalKeepsItsAuthor(t *testing.T) {
 // Promise: an officer whose own words replace the sentence on a further state's "no" is told so.
 // The desk adds nothing to those words, and finds no fault with the reply that it has proposed.
 func TestOwnWordsMustSayWhoseAnswerItIs(t *testing.T) {
-	for theirs, ours := range map[hotline.Result]officer.Answers{
+	for theirs, ours := range map[hotline.Result]form.Answers{
 		hotline.ResultRefused:  {"outcome": {"stop=refused"}, "ground": hotline.FactCodes["ground"][:1]},
 		hotline.ResultNotOurs:  {"outcome": {"stop=not-found"}},
 		hotline.ResultNotFound: {"outcome": {"stop=not-found"}},
@@ -157,7 +157,7 @@ func TestRepeatedAnswerGetsNoCaution(t *testing.T) {
 	d := newMemoryDesk(t)
 	received, onward := d.passOn()
 	d.answer(onward, hotline.ResultNotOurs)
-	m := d.fillForm(hotline.KindReply, received, officer.Answers{"outcome": {"stop=not-our-network"}, "releaser": {"XA-R1"}})
+	m := d.fillForm(hotline.KindReply, received, form.Answers{"outcome": {"stop=not-our-network"}, "releaser": {"XA-R1"}})
 	if cautions := textsOf(d.review(m).Cautions); len(cautions) > 0 {
 		t.Errorf("the cautions are %q", cautions)
 	}
@@ -172,7 +172,7 @@ func TestOurGroundIsNotPassedBackAsTheirs(t *testing.T) {
 		d.say("XC", "XA", hotline.KindReply, &hotline.Reply{Text: "No.", Ground: 1},
 			answering(onward, hotline.ResultRefused))
 		m := d.fillForm(hotline.KindReply, received,
-			officer.Answers{"outcome": {"stop=refused"}, "ground": {ground}, "releaser": {"XA-R1"}})
+			form.Answers{"outcome": {"stop=refused"}, "ground": {ground}, "releaser": {"XA-R1"}})
 		if holds(m, inEnglish().Text("write.refused-further")) != want {
 			t.Errorf("with the ground %s: %+v", ground, m.Body)
 		}
@@ -186,8 +186,8 @@ func TestInterimAnswerIsPassedBackAsInterim(t *testing.T) {
 	received, onward := d.passOn()
 	d.say("XC", "XA", hotline.KindReply, &hotline.Words{Text: "So far."}, answering(onward, hotline.ResultDone),
 		func(h *hotline.Header) { h.Disposition = hotline.Interim })
-	accepted := officer.Answers{form.OutcomePrefix + "stop": {"done"}}
-	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(hotline.KindReply), received.ID.String(), accepted)
+	accepted := form.Answers{form.OutcomePrefix + "stop": {"done"}}
+	g, err := d.session.Composer().Guide(d.Context(), form.Of(hotline.KindReply), received.ID.String(), accepted)
 	d.must(err)
 	i := slices.IndexFunc(g.Questions, func(q guide.Question) bool { return q.Name == "disposition" })
 	if got := g.Questions[i].Usual; !slices.Equal(got, []string{"interim"}) {
@@ -203,7 +203,7 @@ func TestWhatARequestPassesOn(t *testing.T) {
 		q.PassOn = allowed
 		q.Typed = []hotline.Indicator{{Type: 9, Value: "invoice.zip"}}
 		received := d.say("XB", "XA", hotline.KindInquiry, q, toStop)
-		a := officer.Answers{"onward": {received.ID.String()}, "to": {"XC"}, "releaser": {"XA-R1"}}
+		a := form.Answers{"onward": {received.ID.String()}, "to": {"XC"}, "releaser": {"XA-R1"}}
 		m := d.fillForm(hotline.KindInquiry, nil, a)
 		if !holds(m, firstSource) || holds(m, attacked) != allowed || holds(m, "invoice.zip") != allowed {
 			t.Errorf("allowed %v: %+v", allowed, m.Body)
@@ -218,7 +218,7 @@ func TestWhatARequestPassesOn(t *testing.T) {
 // Promise: rows go to the next form as they were pasted. Those of a hit become lines that it can
 // read.
 func TestRowsAreCarriedOverAsText(t *testing.T) {
-	pasted := officer.Answers{"observation": {"as pasted"}}
+	pasted := form.Answers{"observation": {"as pasted"}}
 	var a guide.Attack
 	a.Rows = append(trafficFrom(firstSource).Rows, hotline.TrafficRow{Source: secondSource})
 	if got := a.AsText(pasted); !slices.Equal(got, pasted["observation"]) {
@@ -265,7 +265,7 @@ func TestAnswerToARequestForHelpIsAsUrgent(t *testing.T) {
 	request := d.say("XB", "XA", hotline.KindAssistanceRequest, &hotline.AssistanceRequest{Forms: []uint16{1}, Text: "Help."},
 		hotlinetest.Precedence(hotline.Flash))
 	proposed := d.proposed(hotline.KindAssistanceResponse, request, "precedence")
-	m := d.fillForm(hotline.KindAssistanceResponse, request, officer.Answers{"disposition": {"approved"}, "text": {"Yes."}})
+	m := d.fillForm(hotline.KindAssistanceResponse, request, form.Answers{"disposition": {"approved"}, "text": {"Yes."}})
 	if proposed != "FLASH" || m.Precedence != hotline.Flash {
 		t.Errorf("a form proposes %s, and a script sends %s", proposed, m.Precedence)
 	}
@@ -282,7 +282,7 @@ func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
 	red.Nature, red.State, red.Title, red.Sectors = casefile.NatureAccident, contained, "Our mistake", []uint16{2, 3}
 	d.say("XA", "XB", hotline.KindSupplement, &hotline.Supplement{Facts: red, Text: "Sorry."},
 		inCaseOf(alert), hotlinetest.Re(alert.ID), withLabel(hotline.TLPRed))
-	follow := func(a officer.Answers) (*hotline.Facts, *officer.SigningReview) {
+	follow := func(a form.Answers) (*hotline.Facts, *officer.SigningReview) {
 		a["text"] = []string{"More."}
 		a["releaser"] = []string{"XA-R1"}
 		m := d.fillForm(hotline.KindSupplement, alert, a)
@@ -291,11 +291,11 @@ func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
 	}
 	says := func(texts []string, word string) bool { return strings.Contains(strings.Join(texts, " "), word) }
 
-	unstated := officer.Answers{"tlp": {"AMBER"}, "text": {"More."}, "releaser": {"XA-R1"}}
-	if _, err := d.session.Composer().Fill(d.Context(), officer.FormOf(hotline.KindSupplement), alert.ID.String(), unstated); err == nil {
+	unstated := form.Answers{"tlp": {"AMBER"}, "text": {"More."}, "releaser": {"XA-R1"}}
+	if _, err := d.session.Composer().Fill(d.Context(), form.Of(hotline.KindSupplement), alert.ID.String(), unstated); err == nil {
 		t.Error("the AMBER follow-up has a state, although the newest is RED and none is given")
 	}
-	got, r := follow(officer.Answers{"tlp": {"AMBER"}, "state": {"ongoing"}})
+	got, r := follow(form.Answers{"tlp": {"AMBER"}, "state": {"ongoing"}})
 	if got.Nature != notAssessed || got.Title != "" || !slices.Equal(got.Sectors, []uint16{2}) || got.State == contained ||
 		got.Relation != facts.Relation {
 		t.Errorf("the AMBER follow-up signs %+v", got)
@@ -303,15 +303,15 @@ func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
 	if told := r.Texts("left-out"); !says(told, "nature") || says(told, "accident") {
 		t.Errorf("its author is told %q", told)
 	}
-	_, r = follow(officer.Answers{"tlp": {"AMBER"}, "state": {"ongoing"}, "nature": {"accident"}})
+	_, r = follow(form.Answers{"tlp": {"AMBER"}, "state": {"ongoing"}, "nature": {"accident"}})
 	if !says(r.Texts("stricter-value"), "nature") {
 		t.Errorf("the RED word goes out as AMBER with the cautions %+v", r.Cautions)
 	}
-	if got, _ = follow(officer.Answers{}); got.Nature != casefile.NatureAccident {
+	if got, _ = follow(form.Answers{}); got.Nature != casefile.NatureAccident {
 		t.Errorf("a RED follow-up signs %+v", got)
 	}
-	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(hotline.KindSupplement), alert.ID.String(),
-		officer.Answers{"tlp": {"AMBER"}})
+	g, err := d.session.Composer().Guide(d.Context(), form.Of(hotline.KindSupplement), alert.ID.String(),
+		form.Answers{"tlp": {"AMBER"}})
 	d.must(err)
 	for _, q := range g.Questions {
 		if says(q.Usual, "accident") || says(q.Usual, "attack") || q.Name == "state" && (q.Usual != nil || !q.Must) {

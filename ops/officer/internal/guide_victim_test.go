@@ -12,21 +12,23 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 )
 
 // tryForm fills in a form as a command does. about may be nil.
-func (d *memoryDesk) tryForm(k hotline.Kind, about *hotline.Statement, a officer.Answers) (*officer.Message, error) {
+func (d *memoryDesk) tryForm(k hotline.Kind, about *hotline.Statement, a form.Answers) (*compose.Message, error) {
 	subject := ""
 	if about != nil {
 		subject = about.ID.String()
 	}
-	return d.session.Composer().Fill(d.Context(), officer.FormOf(k), subject, a)
+	return d.session.Composer().Fill(d.Context(), form.Of(k), subject, a)
 }
 
-func (d *memoryDesk) fillForm(k hotline.Kind, about *hotline.Statement, a officer.Answers) *officer.Message {
+func (d *memoryDesk) fillForm(k hotline.Kind, about *hotline.Statement, a form.Answers) *compose.Message {
 	d.Helper()
 	m, err := d.tryForm(k, about, a)
 	d.must(err)
@@ -34,9 +36,9 @@ func (d *memoryDesk) fillForm(k hotline.Kind, about *hotline.Statement, a office
 }
 
 // choices returns the questions of a form by name, each with its possible answers.
-func (d *memoryDesk) choices(k hotline.Kind, about *hotline.Statement, a officer.Answers) map[string][]string {
+func (d *memoryDesk) choices(k hotline.Kind, about *hotline.Statement, a form.Answers) map[string][]string {
 	d.Helper()
-	g, err := d.session.Composer().Guide(d.Context(), officer.FormOf(k), about.ID.String(), a)
+	g, err := d.session.Composer().Guide(d.Context(), form.Of(k), about.ID.String(), a)
 	d.must(err)
 	all := map[string][]string{}
 	for _, q := range g.Questions {
@@ -49,20 +51,20 @@ func (d *memoryDesk) choices(k hotline.Kind, about *hotline.Statement, a officer
 }
 
 // expectListed checks the kind of a message and what it blames, sorted.
-func (d *memoryDesk) expectListed(m *officer.Message, k hotline.Kind, values ...string) {
+func (d *memoryDesk) expectListed(m *compose.Message, k hotline.Kind, values ...string) {
 	d.Helper()
 	if got := casefile.Listed(m.Body); m.Kind != k || !slices.Equal(got, values) {
 		d.Fatalf("%s with %q, want %s with %q", m.Kind, got, k, values)
 	}
 }
 
-func hasRemark(m *officer.Message, name string) bool {
+func hasRemark(m *compose.Message, name string) bool {
 	_, ok := maps.Collect(compose.EachRemark(m))[name]
 	return ok
 }
 
-func takingBack(value string) officer.Answers {
-	return officer.Answers{"wrong": {value}, "releaser": {"XA-R1"}}
+func takingBack(value string) form.Answers {
+	return form.Answers{"wrong": {value}, "releaser": {"XA-R1"}}
 }
 
 // Promise: a victim's follow-up becomes an information, which needs neither words nor a releaser.
@@ -73,7 +75,7 @@ func TestVictimAddsWithoutAWarning(t *testing.T) {
 		t.Errorf("questions: %v", q)
 	}
 	m := d.fillForm(hotline.KindSupplement, request,
-		officer.Answers{"observation": {"", secondSource + " -> " + attacked}, "releaser": {"XA-R1"}, "impact": {""}})
+		form.Answers{"observation": {"", secondSource + " -> " + attacked}, "releaser": {"XA-R1"}, "impact": {""}})
 	d.expectListed(m, hotline.KindInformation, secondSource)
 	if m.Cosigner != nil || !hasRemark(m, "releaser-unused") || m.To[0] != "XB" || *m.Case != *request.InCase() {
 		t.Errorf("%+v", m)
@@ -88,7 +90,7 @@ func TestVictimSaysThatItContinues(t *testing.T) {
 		d.say("XB", "XA", hotline.KindReply, &hotline.Words{Text: "Nothing."}, inCaseOf(question), hotlinetest.Re(question.ID),
 			hotlinetest.Disposes(hotline.Conclusive))
 		d.tell(question, hotline.TrafficContinues, hotlinetest.Precedence(hotline.Flash))
-		m := d.fillForm(hotline.KindSupplement, question, officer.Answers{"traffic": {"continues"}})
+		m := d.fillForm(hotline.KindSupplement, question, form.Answers{"traffic": {"continues"}})
 		says := m.Confirms
 		if suite == hotline.Suite2 {
 			says = casefile.PhraseIn(m.Kind, m.Body)
@@ -174,7 +176,7 @@ func TestCorrectionUnblocksNoOtherSource(t *testing.T) {
 }
 
 // expectRetracted checks that the review tells of exactly one retraction.
-func (d *memoryDesk) expectRetracted(m *officer.Message, text string) {
+func (d *memoryDesk) expectRetracted(m *compose.Message, text string) {
 	d.Helper()
 	r := d.review(m)
 	told := slices.DeleteFunc(r.Texts("retracts"), func(s string) bool { return strings.Contains(s, "XA-R1") })
@@ -195,7 +197,7 @@ func TestVictimCorrectsAnAddition(t *testing.T) {
 	if m.Cosigner != nil || !hasRemark(m, "retraction-waits") || hasRemark(m, "releaser-unused") {
 		t.Errorf("%+v", m)
 	}
-	if _, err := d.tryForm(hotline.KindSupplement, request, officer.Answers{"wrong": {secondSource}}); err == nil {
+	if _, err := d.tryForm(hotline.KindSupplement, request, form.Answers{"wrong": {secondSource}}); err == nil {
 		t.Error("one officer has retracted alone")
 	}
 }
@@ -207,16 +209,16 @@ func TestFollowUpWithoutAWarningRefuses(t *testing.T) {
 	d.addSource(request, secondSource)
 	for _, c := range []struct {
 		about   *hotline.Statement
-		answers officer.Answers
+		answers form.Answers
 		names   string
 	}{
-		{request, officer.Answers{"impact": {"Grave."}, "text": {"More."}}, "impact"},
-		{request, officer.Answers{"traffic": {"perhaps"}}, "traffic"},
-		{request, officer.Answers{"traffic": {"ended"}, "wrong": {secondSource}, "releaser": {"XA-R1"}}, "traffic"},
+		{request, form.Answers{"impact": {"Grave."}, "text": {"More."}}, "impact"},
+		{request, form.Answers{"traffic": {"perhaps"}}, "traffic"},
+		{request, form.Answers{"traffic": {"ended"}, "wrong": {secondSource}, "releaser": {"XA-R1"}}, "traffic"},
 		{request, takingBack(thirdSource), "hotline show " + request.ID.Short()},
 	} {
 		_, err := d.tryForm(hotline.KindSupplement, c.about, c.answers)
-		if err == nil || !strings.Contains(officer.Explain(err).Field+" "+officer.Explain(err).Next, c.names) {
+		if err == nil || !strings.Contains(fault.Explain(err).Field+" "+fault.Explain(err).Next, c.names) {
 			t.Errorf("%v: %v, want a refusal that names %q", c.answers, err, c.names)
 		}
 	}
@@ -228,7 +230,7 @@ func TestRequestFollowsAReport(t *testing.T) {
 	for label, passed := range map[hotline.TLP]bool{hotline.TLPAmber: true, hotline.TLPAmberStrict: false} {
 		d := newMemoryDesk(t)
 		report := d.receiveReport(trafficFrom(firstSource), withLabel(label))
-		m := d.fillForm(hotline.KindInquiry, report, officer.Answers{"releaser": {"XA-R1"}})
+		m := d.fillForm(hotline.KindInquiry, report, form.Answers{"releaser": {"XA-R1"}})
 		if q := m.Body.(*hotline.Inquiry); m.To[0] != "XC" || m.Case != nil || len(m.Requests) != 1 || holds(m, reportTitle) ||
 			holds(m, firstSource) != passed || (q.Severity != 0) != passed {
 			t.Errorf("%s: %+v, %+v", label, m, q)
@@ -240,11 +242,11 @@ func TestRequestFollowsAReport(t *testing.T) {
 func TestRequestFollowsADenial(t *testing.T) {
 	d := newMemoryDesk(t)
 	denial := d.answer(d.ask("XA", "XB", firstSource), hotline.ResultNotOurs)
-	d.expectListed(d.fillForm(hotline.KindInquiry, denial, officer.Answers{"to": {"XC"}, "releaser": {"XA-R1"}}), hotline.KindInquiry, firstSource)
+	d.expectListed(d.fillForm(hotline.KindInquiry, denial, form.Answers{"to": {"XC"}, "releaser": {"XA-R1"}}), hotline.KindInquiry, firstSource)
 }
 
 // review returns what the author of m is shown.
-func (d *memoryDesk) review(m *officer.Message) *officer.SigningReview {
+func (d *memoryDesk) review(m *compose.Message) *officer.SigningReview {
 	d.Helper()
 	act, err := d.session.PrepareMessages(d.Context(), m)
 	d.must(err)

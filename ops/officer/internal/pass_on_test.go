@@ -13,6 +13,8 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
@@ -60,7 +62,7 @@ func profileOf(s *officer.Session) profile.Profile {
 func TestPassOnPastedText(t *testing.T) {
 	d := newMemoryDesk(t)
 	checkEachLabel(t, missingIsDefault, func(label hotline.TLP) bool {
-		given := officer.Answers{schema.Observation: {firstSource + " -> " + attacked}}
+		given := form.Answers{schema.Observation: {firstSource + " -> " + attacked}}
 		if label != 0 {
 			given[schema.Observation][0] = label.String() + "\n" + given[schema.Observation][0]
 		}
@@ -85,7 +87,7 @@ func TestPassOnCodesOfAReport(t *testing.T) {
 			&hotline.ThirdPartyReport{Facts: hotline.Facts{Severity: 1}})
 		from := history.Material{Case: history.OfHit("XA", nil), Report: s.Entries[0], Earlier: s.Case}
 		asker := guide.Asker{Composer: &compose.Composer{Profile: profileOf(d.session), From: from}}
-		g, err := asker.Guide(officer.FormOf(hotline.KindInquiry), officer.Answers{})
+		g, err := asker.Guide(form.Of(hotline.KindInquiry), form.Answers{})
 		d.must(err)
 		return !slices.ContainsFunc(g.Questions, func(q guide.Question) bool {
 			return q.Name == schema.Severity && len(q.Usual) > 0
@@ -176,8 +178,8 @@ func TestPassOnInquiry(t *testing.T) {
 		q.PassOn = passOn
 		asked := d.say("XB", "XA", hotline.KindInquiry, q, toStop, withLabel(label))
 		_, err := d.tryForm(hotline.KindInquiry, nil,
-			officer.Answers{schema.Onward: {asked.ID.String()}, schema.To: {"XC"}, schema.Releaser: {"XA-R1"}})
-		if err != nil && officer.Explain(err).Code != string(hotline.CodeReference) {
+			form.Answers{schema.Onward: {asked.ID.String()}, schema.To: {"XC"}, schema.Releaser: {"XA-R1"}})
+		if err != nil && fault.Explain(err).Code != string(hotline.CodeReference) {
 			t.Fatal(err)
 		}
 		return err != nil

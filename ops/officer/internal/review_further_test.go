@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/review"
 )
 
@@ -38,17 +38,17 @@ func TestStoppedSpeaksForTheFurtherStateToo(t *testing.T) {
 				d.say("XA", "XC", hotline.KindRetract, &hotline.Words{Text: "A mistake."},
 					inCaseOf(onward), hotlinetest.Re(onward.ID), hotlinetest.Reason("mistaken"))
 			}
-			check := func(k hotline.Kind, answers officer.Answers, want bool) {
+			check := func(k hotline.Kind, answers form.Answers, want bool) {
 				m := d.fillForm(k, received, answers)
 				r := d.review(m)
 				if (r.Texts("further-open") != nil) != want || c.theirs == 0 && r.Asks(review.Consent{}) {
 					t.Errorf("%v has the cautions %v", answers, r.Cautions)
 				}
 			}
-			message := func(text string) officer.Answers {
-				return officer.Answers{"to": {"XB"}, "re": {received.ID.String()}, "text": {text}}
+			message := func(text string) form.Answers {
+				return form.Answers{"to": {"XB"}, "re": {received.ID.String()}, "text": {text}}
 			}
-			check(hotline.KindReply, officer.Answers{"outcome": {"stop=done"}, "releaser": {"XA-R1"}}, c.want)
+			check(hotline.KindReply, form.Answers{"outcome": {"stop=done"}, "releaser": {"XA-R1"}}, c.want)
 			check(hotline.KindText, message(casefile.PhraseStopped), c.want)
 			check(hotline.KindText, message("We have stopped one source."), false)
 		})

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
@@ -81,12 +82,12 @@ func TestPhraseReachesAuditorsOrIsCalledSealed(t *testing.T) {
 	d := newMemoryDesk(t)
 	request, phrase := d.ask("XA", "XB", firstSource), casefile.Phrase(hotline.TrafficEnded)
 	d.answer(request, hotline.ResultDone)
-	m := d.fillForm(hotline.KindText, nil, officer.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {phrase}})
+	m := d.fillForm(hotline.KindText, nil, form.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {phrase}})
 	if h := m.Header(); h.Kind != hotline.KindInformation || h.Confirms != hotline.TrafficEnded {
 		t.Errorf("the phrase leaves as %+v", h)
 	}
 
-	m = d.fillForm(hotline.KindText, nil, officer.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {"Words."}})
+	m = d.fillForm(hotline.KindText, nil, form.Answers{"to": {"XB"}, "re": {request.ID.String()}, "text": {"Words."}})
 	m.Body = &hotline.Note{Text: phrase}
 	r := d.review(m)
 	if len(r.Cautions) != 1 || r.Cautions[0].Code != review.SealedWord || !strings.Contains(r.Cautions[0].Next, request.ID.Short()) {

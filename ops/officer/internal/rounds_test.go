@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/sources"
 )
 
@@ -44,7 +44,7 @@ func (d *memoryDesk) freshTraffic(sources ...string) *hotline.Traffic {
 // askFurtherAgain returns our next request in the case that forwards one to XC.
 func (d *memoryDesk) askFurtherAgain(onward *hotline.Statement) *hotline.Inquiry {
 	d.Helper()
-	return d.fillForm(hotline.KindInquiry, nil, officer.Answers{schema.Case: {onward.ID.String()}, schema.To: {"XC"},
+	return d.fillForm(hotline.KindInquiry, nil, form.Answers{schema.Case: {onward.ID.String()}, schema.To: {"XC"},
 		schema.Request: {"stop"}, schema.Question: {"Stop it."}, schema.Releaser: {"XA-R1"}}).Body.(*hotline.Inquiry)
 }
 
@@ -91,7 +91,7 @@ func TestNewestRoundGoesAlongTheTrail(t *testing.T) {
 		again.Traffic = d.freshTraffic(all...)
 		d.say("XB", "XA", hotline.KindInquiry, again, toStop, inCaseOf(received))
 	}
-	message := d.fillForm(hotline.KindInformation, nil, officer.Answers{schema.Case: {onward.ID.String()}, schema.To: {"XC"},
+	message := d.fillForm(hotline.KindInformation, nil, form.Answers{schema.Case: {onward.ID.String()}, schema.To: {"XC"},
 		schema.Onward: {received.ID.String()}, schema.Text: {"More."}})
 	for _, body := range []hotline.Body{d.askFurtherAgain(onward), message.Body} {
 		if rows := hotline.TrafficOf(body).Rows; !slices.Equal(rows, again.Traffic.WithoutTargets().Rows) {

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/review"
 )
 
@@ -31,7 +31,7 @@ func (d *memoryDesk) receiveMany(from hotline.Party, label hotline.TLP, count in
 // expectOfSecret checks which cautions about labels a message to XC gets that names secretHost.
 func (d *memoryDesk) expectOfSecret(when string, want ...review.Code) {
 	d.Helper()
-	m := d.fillForm(hotline.KindText, nil, officer.Answers{schema.To: {"XC"}, schema.Text: {"Do you know " + secretHost + "?"}})
+	m := d.fillForm(hotline.KindText, nil, form.Answers{schema.To: {"XC"}, schema.Text: {"Do you know " + secretHost + "?"}})
 	var got []review.Code
 	for _, c := range d.review(m).Cautions {
 		if c.Code == review.PassedOn || c.Code == review.Unchecked {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/review"
 )
 
@@ -26,7 +26,7 @@ const (
 // labelOfText returns the default label of a message to XC, and whether it would pass a value on.
 func (d *memoryDesk) labelOfText(text string) (label hotline.TLP, isPassedOn bool) {
 	d.Helper()
-	m := d.fillForm(hotline.KindText, nil, officer.Answers{schema.To: {"XC"}, schema.Text: {text}})
+	m := d.fillForm(hotline.KindText, nil, form.Answers{schema.To: {"XC"}, schema.Text: {text}})
 	isPassedOn = d.review(m).Texts(review.PassedOn) != nil
 	return m.TLP, isPassedOn
 }
@@ -166,7 +166,7 @@ func TestRaisedHandoverMakesNoSecretOfItsLines(t *testing.T) {
 		d := newMemoryDesk(t)
 		d.receiveText("XB", hotline.TLPRed, "It is "+secretHost)
 		d.say("XA", "XB", hotline.KindHandover, &hotline.Note{Text: line + "\n" + red}, withLabel(hotline.TLPRed), hotlinetest.To())
-		m := d.fillForm(hotline.KindHandover, nil, officer.Answers{schema.Text: {line}, schema.Releaser: {"XA-O2"}})
+		m := d.fillForm(hotline.KindHandover, nil, form.Answers{schema.Text: {line}, schema.Releaser: {"XA-O2"}})
 		if got := d.review(m).Texts(review.StricterValue); (got != nil) != wantsDoubt {
 			t.Errorf("after a handover with %q: %q", red, got)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // warnOfVictim has XB list the attacked address, and warns it of that attack.
@@ -35,7 +35,7 @@ func TestVictimIsKnownAfterManyOtherReports(t *testing.T) {
 		d.warnInCase(n+1, "XB", nil)
 	}
 
-	m := d.fillForm(hotline.KindText, nil, officer.Answers{"to": {"XC"}, "text": {"It hit " + attacked + "."}})
+	m := d.fillForm(hotline.KindText, nil, form.Answers{"to": {"XC"}, "text": {"It hit " + attacked + "."}})
 	if got := fmt.Sprint(d.review(m).Consent); got != "["+attacked+"]" {
 		t.Errorf("consent is needed for %s", got)
 	}

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // Officers holds the names of the officers whom an authority has suspended.
@@ -44,12 +45,12 @@ func (o Officers) OnCall(b *codebook.Book, names []string) string {
 }
 
 // Others returns the choices of the officers who can still sign.
-func (o Officers) Others(choices []officer.Choice) []officer.Choice {
-	return slices.DeleteFunc(slices.Clone(choices), func(c officer.Choice) bool { return o.Has(c.Answer) })
+func (o Officers) Others(choices []form.Choice) []form.Choice {
+	return slices.DeleteFunc(slices.Clone(choices), func(c form.Choice) bool { return o.Has(c.Answer) })
 }
 
 // DropFrom takes the officers out of the choices and defaults of q, if q asks for a releaser.
-func (o Officers) DropFrom(q *officer.Question) {
+func (o Officers) DropFrom(q *guide.Question) {
 	if q.Name == schema.Releaser {
 		q.Choices = o.Others(q.Choices)
 		q.Usual = slices.DeleteFunc(slices.Clone(q.Usual), o.Has)

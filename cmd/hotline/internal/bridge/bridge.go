@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // stateDir is the subdirectory of home that has one directory for each target.
@@ -61,7 +62,7 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 			t.list = openList(cmp.Or(cfg.Spared, s.Settings.Spared))
 		}
 		if t.sink, err = newSink(t, language); err != nil {
-			return nil, officer.Refuse(officer.CodeFile, "correct "+ConfigFile, "target %s: %v", cfg.Name, err)
+			return nil, fault.Refuse(fault.CodeFile, "correct "+ConfigFile, "target %s: %v", cfg.Name, err)
 		}
 		b.targets = append(b.targets, t)
 	}
@@ -89,7 +90,7 @@ func (b *Bridge) RunOnce(ctx context.Context) error {
 	return b.forEachTarget(func(t *target) error {
 		if err := t.deliverAll(ctx, t.client.Events); err != nil {
 			t.recordFailure(err)
-			return officer.Refuse(codeTarget, "nothing is lost: correct the cause, and run the bridge again",
+			return fault.Refuse(codeTarget, "nothing is lost: correct the cause, and run the bridge again",
 				"target %s: %v", t.Name, err)
 		}
 		return nil
@@ -103,9 +104,9 @@ const codeTarget hotline.Code = "target"
 func (b *Bridge) forEachTarget(f func(*target) error) error {
 	for _, t := range b.targets {
 		// Without its list, a feed would mark for blocking what the team has listed.
-		if fault := t.list.fault(); fault != "" {
-			return officer.Refuse(officer.CodeFile, "correct the list, or its name in "+ConfigFile,
-				"target %s: %s", t.Name, fault)
+		if problem := t.list.fault(); problem != "" {
+			return fault.Refuse(fault.CodeFile, "correct the list, or its name in "+ConfigFile,
+				"target %s: %s", t.Name, problem)
 		}
 		t.logList()
 	}
@@ -118,7 +119,7 @@ func (b *Bridge) forEachTarget(f func(*target) error) error {
 	}
 	defer lock.Close()
 	if err := tryLock(lock); err != nil {
-		return officer.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s: %v", b.dir, err)
+		return fault.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s: %v", b.dir, err)
 	}
 	defer unlock(lock)
 	for _, t := range b.targets {
@@ -197,16 +198,16 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 func (s *Status) CheckHealth(now hotline.Time) error {
 	switch {
 	case s.Error != "":
-		return officer.Refuse(codeTarget, "nothing is lost: correct the cause", "target %s fails: %s", s.Target, s.Error)
+		return fault.Refuse(codeTarget, "nothing is lost: correct the cause", "target %s fails: %s", s.Target, s.Error)
 	case s.SparedError != "":
-		return officer.Refuse(officer.CodeFile,
+		return fault.Refuse(fault.CodeFile,
 			"correct the list; until then a running bridge keeps the last good one, and a stopped one does not start",
 			"target %s cannot use its list of spared values: %s", s.Target, s.SparedError)
 	case s.Refused != "":
-		return officer.Refuse(codeTarget, "correct or remove the address; this ends with the next mail",
+		return fault.Refuse(codeTarget, "correct or remove the address; this ends with the next mail",
 			"target %s reaches only some of its addresses: %s", s.Target, s.Refused)
 	case s.Waiting > 0 && now-s.Oldest > maxLag:
-		return officer.Refuse(codeTarget, "check that hotline bridge runs", "target %s is behind the log", s.Target)
+		return fault.Refuse(codeTarget, "check that hotline bridge runs", "target %s is behind the log", s.Target)
 	}
 	return nil
 }

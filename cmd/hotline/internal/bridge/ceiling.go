@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/client"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // This file handles statements that refer to another statement, when only one of the two is within
@@ -35,7 +35,7 @@ func (t *target) findIfKeyAllows(ctx context.Context, id hotline.ID) (*hotline.S
 	if err == nil {
 		return st, nil
 	}
-	f := officer.Explain(err)
+	f := fault.Explain(err)
 	if isAboveKey(err) || f.Code == string(hotline.CodeNotFound) {
 		return nil, nil
 	}
@@ -44,7 +44,7 @@ func (t *target) findIfKeyAllows(ctx context.Context, id hotline.ID) (*hotline.S
 
 // isAboveKey reports whether the group has refused a statement because of its label.
 func isAboveKey(err error) bool {
-	return officer.Explain(err).Code == string(hotline.CodeDenied) && !errors.Is(err, desk.ErrKeyRefused)
+	return fault.Explain(err).Code == string(hotline.CodeDenied) && !errors.Is(err, desk.ErrKeyRefused)
 }
 
 func (t *target) labelOf(ctx context.Context, st *hotline.Statement) (hotline.TLP, error) {
@@ -62,7 +62,7 @@ func (t *target) refersToRestrictedStatement(ctx context.Context, e *client.Even
 	case err != nil && isAboveKey(err):
 		return true, nil
 	case err != nil: // also "not found", which a node that lags may say: the statement must not be lost
-		return true, officer.Explain(err)
+		return true, fault.Explain(err)
 	}
 	label, err := t.labelOf(ctx, st)
 	return label < st.Label() && !t.TLP.allows(label), err

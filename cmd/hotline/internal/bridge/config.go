@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )
@@ -72,12 +72,12 @@ var targetName = lazy.Regexp(`^[a-z][a-z0-9-]{1,31}$`)
 func loadConfig(home string) ([]targetConfig, error) {
 	path := filepath.Join(home, ConfigFile)
 	refuse := func(format string, args ...any) error {
-		return officer.Refuse(officer.CodeFile, "hotline bridge --help shows the form", "%s: %s", path,
+		return fault.Refuse(fault.CodeFile, "hotline bridge --help shows the form", "%s: %s", path,
 			fmt.Sprintf(format, args...))
 	}
 	text, err := ceremony.ReadFile(path, maxConfig)
 	if err != nil {
-		return nil, officer.Refuse(officer.CodeFile, "hotline bridge --help shows the form", "%v", err)
+		return nil, fault.Refuse(fault.CodeFile, "hotline bridge --help shows the form", "%v", err)
 	}
 	var file struct {
 		Targets []targetConfig `toml:"target"`

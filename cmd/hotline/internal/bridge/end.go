@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/query"
 )
 
 // confirmationsOfEnd returns the ids of the statements in which the victims of a case have
@@ -18,10 +19,10 @@ func (t *target) confirmationsOfEnd(ctx context.Context, id hotline.CaseID) (ids
 	ctx = desk.TrackStale(ctx)
 	c, err := t.session.Log().History(ctx, id)
 	if err == nil {
-		err = officer.CheckCurrent(ctx)
+		err = query.CheckCurrent(ctx)
 	}
 	if err != nil {
-		return nil, officer.Explain(err)
+		return nil, fault.Explain(err)
 	}
 	var known []casefile.Statement
 	for _, x := range c.File.Statements {

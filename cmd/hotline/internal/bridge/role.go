@@ -10,6 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/query"
 )
 
 // Nodes leave out what a key may not read, without a word. So if a new directory lowers the key's
@@ -32,9 +34,9 @@ func checkRole(self *hotline.Officer, target *targetConfig, code hotline.Code) e
 	who := desk.Officer{Roles: self.Roles}
 	switch {
 	case !who.MayRead():
-		return officer.Refuse(code, readerHint, "%s may not read the content of statements", self.Name)
+		return fault.Refuse(code, readerHint, "%s may not read the content of statements", self.Name)
 	case target.TLP.TLP < who.Ceiling():
-		return officer.Refuse(code, "lower the target's tlp, or give the key another role",
+		return fault.Refuse(code, "lower the target's tlp, or give the key another role",
 			"target %s is to get %s, but %s reads only up to %s", target.Name, target.TLP, self.Name, who.Ceiling())
 	}
 	return nil
@@ -45,15 +47,15 @@ func (t *target) confirmRole(ctx context.Context) error {
 	changed, err := hasNewerDirectory(ctx, t.session)
 	switch {
 	case err != nil && isAboveKey(err): // which callers would take for the refusal of one statement
-		return officer.Refuse(codeTarget, readerHint, "%s may no longer read the log", t.session.Self.Name)
+		return fault.Refuse(codeTarget, readerHint, "%s may no longer read the log", t.session.Self.Name)
 	case err != nil:
-		return officer.Explain(err)
+		return fault.Explain(err)
 	case !changed:
 		return checkRole(t.session.Self, &t.targetConfig, codeTarget)
 	}
 	next, err := t.session.Renewed(ctx)
 	if err != nil {
-		return officer.Explain(err)
+		return fault.Explain(err)
 	}
 	if next.Directory().Number <= t.session.Directory().Number {
 		return fmt.Errorf("%w: our newest directory was listed, and then not sent", desk.ErrAnswer)
@@ -82,7 +84,7 @@ func hasNewerDirectory(ctx context.Context, s *officer.Session) (newer bool, err
 	if err != nil {
 		return false, err
 	}
-	return newer, officer.CheckCurrent(ctx)
+	return newer, query.CheckCurrent(ctx)
 }
 
 // findInLog looks up a statement. A refusal counts as one of its label only while the role stands.

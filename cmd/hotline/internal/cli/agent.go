@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/setup"
 )
@@ -34,7 +34,7 @@ func NewAgentCmd(a *App) *cobra.Command {
 			}
 			ctx, stop := InterruptibleContext(cmd)
 			defer stop()
-			return officer.HoldKey(ctx, a.Home, pass, func() {
+			return unlock.HoldKey(ctx, a.Home, pass, func() {
 				fmt.Fprintln(os.Stdout, "open")
 				_ = os.Stdout.Close()
 			})

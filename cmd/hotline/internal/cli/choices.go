@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/ops/setup"
@@ -125,8 +126,8 @@ func suites(*App, *cobra.Command) (list []cobra.Completion) {
 }
 
 func kinds(*App, *cobra.Command) (list []cobra.Completion) {
-	for i := range officer.Forms {
-		list = append(list, officer.Forms[i].Kind.String())
+	for i := range form.Forms {
+		list = append(list, form.Forms[i].Kind.String())
 	}
 	return list
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/homes"
 	"example.org/hotline/ops/party/instrument"
 )
@@ -40,7 +41,7 @@ func (a *App) ChooseConvention(defaultHome string) error {
 		a.Home = named[0].Dir
 		return nil
 	}
-	f := &officer.Failure{Effect: officer.Invalid, Field: "instrument", Code: officer.CodeUsage,
+	f := &fault.Failure{Effect: fault.Invalid, Field: "instrument", Code: fault.CodeUsage,
 		Text: fmt.Sprintf("%s holds no convention named %q", a.Home, a.Instrument),
 		Next: "name that convention's folder with --home, and set its instrument: see hotline help profile"}
 	if len(named) > 1 {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // DespiteFlag names the option that passes one kind of doubt.
@@ -26,7 +27,7 @@ func (a *App) CheckDespite() error {
 			continue
 		}
 		if !slices.Contains(DespiteCodes, code) {
-			return officer.Wrong(DespiteFlag, "%q is not one of %s", given, strings.Join(DespiteCodes, ", "))
+			return fault.Wrong(DespiteFlag, "%q is not one of %s", given, strings.Join(DespiteCodes, ", "))
 		}
 		codes = append(codes, code)
 	}

@@ -9,12 +9,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/party/ceremony"
 )
 
 // NewUsageError returns an error that makes the program exit with code 2.
-func NewUsageError(format string, args ...any) error { return officer.Wrong("", format, args...) }
+func NewUsageError(format string, args ...any) error { return fault.Wrong("", format, args...) }
 
 // NewParentCmd returns a command that only groups subcommands.
 func NewParentCmd(use, short string, verbs ...*cobra.Command) *cobra.Command {
@@ -32,8 +34,8 @@ func FlagValueNormalizer(flagName string) func(string) (string, error) {
 	switch flagName {
 	case schema.To, schema.Notify:
 		return func(s string) (string, error) {
-			if strings.EqualFold(strings.TrimSpace(s), officer.Everybody) {
-				return officer.Everybody, nil
+			if strings.EqualFold(strings.TrimSpace(s), form.Everybody) {
+				return form.Everybody, nil
 			}
 			return strict.Party(s), nil
 		}
@@ -41,7 +43,7 @@ func FlagValueNormalizer(flagName string) func(string) (string, error) {
 		schema.LeadsTo, "ignore-list":
 		return func(s string) (string, error) { return strict.Party(s), nil }
 	case schema.Case, schema.Re:
-		return func(s string) (string, error) { return officer.PlainID(s), nil }
+		return func(s string) (string, error) { return needs.PlainID(s), nil }
 	case schema.Detected, "from", "until", "at", "valid-from", "confirmed", "began", schema.Ended, "begins",
 		"closes", "proposed", "wanted", schema.Record, schema.PreservedUntil:
 		return func(s string) (string, error) {
@@ -72,8 +74,8 @@ func FlagValueNormalizer(flagName string) func(string) (string, error) {
 // NormalizeAndCheckIDs reads the arguments of a command as ids or cases, and refuses others.
 func NormalizeAndCheckIDs(_ *cobra.Command, args []string) error {
 	for i := range args {
-		args[i] = officer.PlainID(args[i]) // in place, so that the command sees the normalised ids
-		if err := officer.CheckID(args[i]); err != nil {
+		args[i] = needs.PlainID(args[i]) // in place, so that the command sees the normalised ids
+		if err := needs.CheckID(args[i]); err != nil {
 			return err
 		}
 	}

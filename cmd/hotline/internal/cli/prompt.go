@@ -16,7 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/internal/tty"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -102,7 +102,7 @@ var YesOrNo = map[string]string{"y": "yes", "yes": "yes", "n": "no", "no": "no"}
 // RequireYes returns an error unless the answer is y or yes.
 func RequireYes(answer string) error {
 	if YesOrNo[strings.ToLower(answer)] != "yes" {
-		return officer.Refuse(officer.CodeStopped, "nothing was signed", "not confirmed")
+		return fault.Refuse(fault.CodeStopped, "nothing was signed", "not confirmed")
 	}
 	return nil
 }
@@ -176,7 +176,7 @@ func (a *App) IsAttended() bool {
 // PromptLine prompts for one line. At end of input it returns an error, so that nothing is signed.
 func (a *App) PromptLine(question string) (string, error) {
 	return a.ReadLineOrFail(question,
-		officer.Refuse(officer.CodeStopped, "nothing was signed", "the input ended at a question"))
+		fault.Refuse(fault.CodeStopped, "nothing was signed", "the input ended at a question"))
 }
 
 // MaxMenuItems limits how many choices a prompt lists at once.

@@ -21,6 +21,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -40,7 +43,7 @@ func (a *App) WithSession(run sessionFunc) func(*cobra.Command, []string) error 
 
 // WithAct is WithSession for a command that asks for all its needs in one round trip, and for
 // nothing twice. It must not wait for a change in the group. If needs is nil, nothing is kept.
-func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) func(*cobra.Command, []string) error {
+func (a *App) WithAct(needs func(args []string) needs.Needs, run sessionFunc) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := InterruptibleContext(cmd)
 		defer stop()
@@ -62,7 +65,7 @@ func (a *App) WithAct(needs func(args []string) officer.Needs, run sessionFunc) 
 			a.NameOtherConventions(cmd)
 			var err error
 			if s, err = officer.Open(ctx, o); err != nil {
-				return officer.Explain(err)
+				return fault.Explain(err)
 			}
 			closeSession := sync.OnceFunc(s.Close)
 			defer closeSession()
@@ -99,7 +102,7 @@ func (s *Session) runAndReportStale(ctx context.Context, run func(context.Contex
 	ctx = desk.TrackStale(ctx)
 	s.staleAnswer = func() *desk.Stale { return desk.StaleAnswer(ctx) }
 	if err := run(ctx); err != nil {
-		return officer.Explain(officer.DoubtIfStale(ctx, err))
+		return fault.Explain(query.DoubtIfStale(ctx, err))
 	}
 
 	old := officer.CheckAge(ctx)
@@ -111,8 +114,8 @@ func (s *Session) runAndReportStale(ctx context.Context, run func(context.Contex
 		s.PrintWarning(old)
 		return nil
 	}
-	return officer.Refuse(OldAnswer, "hotline ready names the cause; hotline card has the numbers to call "+
-		"meanwhile; to accept this answer, give --despite "+OldAnswer, "%s", officer.Explain(old).Text)
+	return fault.Refuse(OldAnswer, "hotline ready names the cause; hotline card has the numbers to call "+
+		"meanwhile; to accept this answer, give --despite "+OldAnswer, "%s", fault.Explain(old).Text)
 }
 
 // MayRelyOnAnswers reports whether the command's answers so far are current, or DespiteFlag accepts
@@ -124,7 +127,7 @@ func (s *Session) MayRelyOnAnswers(ctx context.Context) bool {
 // PrintWarning prints a non-fatal error of a session. The review tells what is withheld from an
 // adviser.
 func (a *App) PrintWarning(err error) {
-	if officer.Explain(err).Code != "withheld" {
+	if fault.Explain(err).Code != "withheld" {
 		fmt.Fprintf(a.Err, "hotline: %v\n", err)
 	}
 }
@@ -153,7 +156,7 @@ func (a *App) CheckLanguage() error {
 	if _, ok := codebook.ParseLanguage(a.Lang); ok {
 		return nil
 	}
-	return &officer.Failure{Effect: officer.Invalid, Field: "lang", Code: officer.CodeUsage,
+	return &fault.Failure{Effect: fault.Invalid, Field: "lang", Code: fault.CodeUsage,
 		Text: fmt.Sprintf("%q is not one of %s", a.Lang, LanguageList()),
 		Next: "give one of them, or correct " + LanguageVariable}
 }

@@ -13,6 +13,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/announce"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/query"
 )
 
 // offerToAnnounce offers to send the lists and TESTs that the party's log lacks.
@@ -26,14 +28,14 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 		return err
 	}
 	if s.Documents.ConventionAt(s.Time()).Member(s.Party()) == nil {
-		return officer.Refuse(hotline.CodeNeed, "hotline ready shows its first day", "%s does not take part yet, so nothing is sent", s.Party())
+		return fault.Refuse(hotline.CodeNeed, "hotline ready shows its first day", "%s does not take part yet, so nothing is sent", s.Party())
 	}
 	lists, err := d.ownLists(s).Unsent(ctx, s)
 	if err != nil {
 		return err
 	}
 	lines, err := d.linesToTest(ctx, s)
-	if err := errors.Join(err, officer.CheckCurrent(ctx)); err != nil {
+	if err := errors.Join(err, query.CheckCurrent(ctx)); err != nil {
 		return err
 	}
 	entries := len(lists.Contacts) + len(lists.Networks)
@@ -41,7 +43,7 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 		return nil
 	}
 	if entries > 0 && len(announce.Awaited(s.Documents, s.Party())) > 0 {
-		return officer.Refuse(hotline.CodeNeed, "hotline ready names the missing ones",
+		return fault.Refuse(hotline.CodeNeed, "hotline ready names the missing ones",
 			"our numbers and networks wait for the directories of all parties")
 	}
 	for _, p := range lists.Contacts {

@@ -18,6 +18,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 )
 
 // unfinishedFile is in an installed home until every offer has been answered, so that a run after
@@ -35,7 +37,7 @@ type Day struct {
 	source *folder
 	home   string // absolute
 	// installed holds the officer's settings that were in home before, or nil.
-	installed *officer.Settings
+	installed *profile.Settings
 }
 
 // Install copies the officer's folder at path to o.Home, unless it is there already. Of a folder
@@ -53,7 +55,7 @@ func Install(a *cli.App, path string, o *officer.Options) (*Day, error) {
 	case err != nil || files == nil:
 		return d, err
 	case !a.IsInteractive():
-		return d, officer.Refuse(officer.CodeStopped, "run it at a terminal, or "+d.source.openInPlace(),
+		return d, fault.Refuse(fault.CodeStopped, "run it at a terminal, or "+d.source.openInPlace(),
 			"installing a folder asks questions")
 	case d.installed != nil:
 		return d, d.replaceKey(files, o)
@@ -88,7 +90,7 @@ func (d *Day) readSource(path string) (files map[string][]byte, err error) {
 		}
 	}
 	if !f.isKeyAt(f.Key) {
-		return nil, officer.Refuse(officer.CodeKey, "put your key there, or ask your technician",
+		return nil, fault.Refuse(fault.CodeKey, "put your key there, or ask your technician",
 			"the key of %s is not in %s", f.Officer, cmp.Or(f.zip, f.Key))
 	}
 	return f.read()
@@ -98,7 +100,7 @@ func (d *Day) readSource(path string) (files map[string][]byte, err error) {
 func (d *Day) install(files map[string][]byte, o *officer.Options) (err error) {
 	f := d.source
 	files[unfinishedFile] = nil
-	if files[officer.SettingsFile], err = f.movedSettings(files[officer.SettingsFile]); err != nil {
+	if files[profile.SettingsFile], err = f.movedSettings(files[profile.SettingsFile]); err != nil {
 		return err
 	}
 	if name, inside := f.nameOf(f.Key); inside { // a token keeps its PIN
@@ -191,7 +193,7 @@ func (d *Day) Finish(ctx context.Context, open []*officer.Session, flags []strin
 	finished := true
 	check := func(err error) {
 		if err != nil {
-			d.app.PrintWarning(officer.Explain(err))
+			d.app.PrintWarning(fault.Explain(err))
 			finished = false
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -26,7 +28,7 @@ const (
 
 // folder is an officer's folder where it was delivered. Its paths are absolute.
 type folder struct {
-	*officer.Settings
+	*profile.Settings
 	documents *ceremony.Documents
 	public    keys.Public // the officer's key, by the folder's signed directory
 	zip       string      // the archive in which it came, or ""; the paths then lead into a temporary copy
@@ -40,11 +42,11 @@ func findFolder(path string) (*folder, error) {
 	case errors.Is(err, fs.ErrPermission):
 		return nil, err
 	case err != nil || !isHome(homes[0]):
-		return nil, officer.Refuse(officer.CodeFile, hint, "%s is no folder with a %s", path, officer.SettingsFile)
+		return nil, fault.Refuse(fault.CodeFile, hint, "%s is no folder with a %s", path, profile.SettingsFile)
 	case len(homes) == 1:
 		path = homes[0]
 	case !isHome(path):
-		return nil, officer.Refuse(officer.CodeFile, "name your own, such as "+homes[0],
+		return nil, fault.Refuse(fault.CodeFile, "name your own, such as "+homes[0],
 			"%s holds the folders of %d officers", path, len(homes))
 	}
 	s, err := officer.Local(path, nil)
@@ -55,7 +57,7 @@ func findFolder(path string) (*folder, error) {
 }
 
 func isHome(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, officer.SettingsFile))
+	_, err := os.Stat(filepath.Join(dir, profile.SettingsFile))
 	return err == nil
 }
 
@@ -111,7 +113,7 @@ func isCopyOf(a, b string) bool {
 
 // findInstalled returns the settings of the same officer and convention in home, or nil if home is
 // empty. It refuses a home that holds only something else.
-func (f *folder) findInstalled(home string) (*officer.Settings, error) {
+func (f *folder) findInstalled(home string) (*profile.Settings, error) {
 	entries, err := os.ReadDir(home)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0 {
 		return nil, nil
@@ -133,7 +135,7 @@ func (f *folder) findInstalled(home string) (*officer.Settings, error) {
 			return there, nil
 		}
 	}
-	return nil, officer.Refuse(hotline.CodeDuplicate, hint, "%s holds %s, and stays as it is", home, holds)
+	return nil, fault.Refuse(hotline.CodeDuplicate, hint, "%s holds %s, and stays as it is", home, holds)
 }
 
 func (f *folder) openInPlace() string {
@@ -155,14 +157,14 @@ func (f *folder) read() (map[string][]byte, error) {
 		hidden := strings.HasPrefix(e.Name(), ".")
 		switch {
 		case seen > maxFiles || size > maxBytes:
-			return officer.Refuse(hotline.CodeTooLarge, f.openInPlace(),
+			return fault.Refuse(hotline.CodeTooLarge, f.openInPlace(),
 				"%s holds more than %d files or %d MiB", f.Home, maxFiles, maxBytes>>20)
 		case hidden && e.IsDir():
 			return fs.SkipDir
 		case hidden || e.IsDir() || e.Type() == fs.ModeSocket:
 			return nil
 		case !e.Type().IsRegular():
-			return officer.Refuse(officer.CodeFile, f.openInPlace(), "%s is a link or a device", name)
+			return fault.Refuse(fault.CodeFile, f.openInPlace(), "%s is a link or a device", name)
 		}
 		data, err := ceremony.ReadFile(filepath.Join(f.Home, name), maxBytes)
 		files[filepath.FromSlash(name)] = data

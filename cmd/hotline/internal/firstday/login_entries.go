@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // maxEntries limits the entries of one officer.
@@ -112,7 +113,7 @@ func (l Login) Add(program, home string, flags []string) ([]LoginFile, error) {
 			return newEntry(name, home), nil
 		}
 	}
-	return nil, officer.Refuse(hotline.CodeTooLarge, "delete those that you no longer need, beside "+entries[0].command.Path,
+	return nil, fault.Refuse(hotline.CodeTooLarge, "delete those that you no longer need, beside "+entries[0].command.Path,
 		"each login opens %d desks of %s already", maxEntries, l.Officer)
 }
 
@@ -184,7 +185,7 @@ func ClosedAtLogin(name, home string) (closed []error) {
 	}
 	for _, other := range leftOut {
 		command := "hotline console " + strict.Shell(other) + " --home " + strict.Shell(other)
-		closed = append(closed, &officer.Closed{Name: filepath.Base(other), Err: officer.Refuse(officer.CodeFile,
+		closed = append(closed, &officer.Closed{Name: filepath.Base(other), Err: fault.Refuse(fault.CodeFile,
 			"run "+command+" and answer yes, or move that folder away if you no longer need it",
 			"no login opens %s", other)})
 	}

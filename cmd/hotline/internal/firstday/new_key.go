@@ -20,6 +20,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -66,7 +68,7 @@ func (d *Day) missingDocuments() (missing [][]byte, err error) {
 		}
 	}
 	if own := docs.Directory(hotline.Party(f.Party)); own == nil || own.Officer(f.public.ID()) == nil {
-		return nil, officer.Refuse(hotline.CodeDuplicate,
+		return nil, fault.Refuse(hotline.CodeDuplicate,
 			"run hotline console without the folder; if your key is refused, ask your technician for your newest folder",
 			"this folder has an old key of %s: directory %d on this machine does not list it, so %s stays as it is",
 			f.Officer, docs.Newest(hotline.Party(f.Party)), d.home)
@@ -98,7 +100,7 @@ func (d *Day) replaceKey(files map[string][]byte, o *officer.Options) (err error
 	if err != nil {
 		return err
 	}
-	settingsPath := filepath.Join(d.home, officer.SettingsFile)
+	settingsPath := filepath.Join(d.home, profile.SettingsFile)
 	settings, err := settingsWithKey(settingsPath, place)
 	if err != nil {
 		return err
@@ -162,7 +164,7 @@ func (d *Day) tryKeyOutsideFolder() error {
 		defer inToken.Close()
 	}
 	if key.Public() != d.source.public {
-		return officer.Refuse(officer.CodeKey, "ask your technician", "%s is not the new key of %s",
+		return fault.Refuse(fault.CodeKey, "ask your technician", "%s is not the new key of %s",
 			d.source.Key, d.source.Officer)
 	}
 	return d.checkGroupAccepts(key)
@@ -200,7 +202,7 @@ func (d *Day) checkGroupAccepts(key keys.Signer) error {
 	if !errors.Is(err, desk.ErrKeyRefused) {
 		return nil
 	}
-	return officer.Refuse(hotline.CodeUnknownKey,
+	return fault.Refuse(hotline.CodeUnknownKey,
 		fmt.Sprintf("ask your technician whether directory %d is imported; until then, run hotline console without the folder",
 			own.Number),
 		"our nodes refuse the new key of %s, so %s stays as it is", d.source.Officer, d.home)
@@ -228,9 +230,9 @@ func settingsWithKey(path, place string) ([]byte, error) {
 		}
 	}
 	text = []byte(strings.Join(lines, ""))
-	var edited officer.Settings
+	var edited profile.Settings
 	if _, err := strict.Read(text, maxBytes, &edited); err != nil || edited.Key != place {
-		return nil, officer.Refuse(officer.CodeFile, `write key = "FILE" on one line there, and try again`,
+		return nil, fault.Refuse(fault.CodeFile, `write key = "FILE" on one line there, and try again`,
 			"%s cannot be changed to name the new key", path)
 	}
 	return text, nil

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/docfs"
 )
 
@@ -22,7 +22,7 @@ func unpack(path string, size int64, dir string) error {
 	defer file.Close()
 	archive, err := docfs.OpenWholeZIP("it", file, size)
 	if refusal, ok := errors.AsType[*hotline.Refusal](err); ok && refusal.Code == hotline.CodeMalformed {
-		return officer.Refuse(officer.CodeFile, unpackHint, "%s", refusal.Text)
+		return fault.Refuse(fault.CodeFile, unpackHint, "%s", refusal.Text)
 	} else if err != nil {
 		return err
 	}
@@ -36,13 +36,13 @@ func findInZIP(path string, size int64, temp string) (f *folder, err error) {
 		f, err = findFolder(temp)
 	}
 	if err != nil {
-		cause := officer.Explain(err)
-		return nil, officer.Refuse(hotline.Code(cause.Code), unpackHint, "%s cannot be installed: %s",
+		cause := fault.Explain(err)
+		return nil, fault.Refuse(hotline.Code(cause.Code), unpackHint, "%s cannot be installed: %s",
 			path, strings.ReplaceAll(cause.Text, temp, path))
 	}
 	for _, needed := range []string{f.Archive, f.Documents, f.Key} {
 		if _, inside := f.nameOf(needed); !inside && strings.HasPrefix(needed, filepath.Dir(temp)) {
-			return nil, officer.Refuse(officer.CodeFile, unpackHint, "the folder in %s needs files beside it", path)
+			return nil, fault.Refuse(fault.CodeFile, unpackHint, "the folder in %s needs files beside it", path)
 		}
 	}
 	f.zip = path

@@ -9,6 +9,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -39,8 +41,8 @@ func Unfit(c *hotline.SignedConvention, x *drill.Script) []hotline.Party {
 
 // Announcement returns the advance notice of an exercise whose window opens at begins.
 func Announcement(c *hotline.SignedConvention, x *drill.Script, begins hotline.Time,
-	urgency hotline.Precedence) *officer.Message {
-	return &officer.Message{Kind: hotline.KindAdvanceNotice, Status: statusOfAnnouncement(c, x),
+	urgency hotline.Precedence) *compose.Message {
+	return &compose.Message{Kind: hotline.KindAdvanceNotice, Status: statusOfAnnouncement(c, x),
 		Precedence: urgency, To: x.With,
 		Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins,
 			Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
@@ -57,7 +59,7 @@ type announcement struct {
 // acknowledged the announcement and the window is open.
 func findAnnouncement(ctx context.Context, s *officer.Session, x *drill.Script) (*announcement, error) {
 	if !slices.Contains(x.Parties(), s.Party()) {
-		return nil, officer.Refuse(hotline.CodeWrongSender,
+		return nil, fault.Refuse(hotline.CodeWrongSender,
 			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
 			s.Party(), x.Name)
 	}
@@ -83,12 +85,12 @@ func findAnnouncement(ctx context.Context, s *officer.Session, x *drill.Script) 
 		return nil, err
 	}
 	if n == nil {
-		return nil, officer.Refuse(codeConsent,
+		return nil, fault.Refuse(codeConsent,
 			"ask an operator of "+string(x.Lead)+" to announce it: hotline drill announce FILE",
 			"no announcement of this exact script (SHA-256 %x) is in the log", x.Digest)
 	}
 	if slices.ContainsFunc(file.Standing(hotline.KindDispute), func(d *casefile.Statement) bool { return d.Re == found.ID }) {
-		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
+		return nil, fault.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
 			"the announcement %s is disputed", found.ID.Short())
 	}
 	return n, checkConsent(s, x, &found, n)
@@ -113,17 +115,17 @@ func readIfAnnouncesScript(ctx context.Context, s *officer.Session, it *desk.Inb
 // announcement and its window is open.
 func checkConsent(s *officer.Session, x *drill.Script, it *desk.InboxItem, n *announcement) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
-		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
+		return fault.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
 			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
 	}
 	for _, a := range it.Addressees {
 		if a.Stage != desk.StageAcknowledged {
-			return officer.Refuse(codeConsent, "ask them to acknowledge it, as every party must",
+			return fault.Refuse(codeConsent, "ask them to acknowledge it, as every party must",
 				"nobody of %s has acknowledged the announcement %s", a.Party, it.ID.Short())
 		}
 	}
 	if now := s.Time(); now < n.from || now >= n.until {
-		return officer.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE",
+		return fault.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE",
 			"the window of the exercise is %s to %s", view.Clock(n.from), view.Clock(n.until))
 	}
 	return nil

@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -71,7 +73,7 @@ func Play(ctx context.Context, d Desk, x *drill.Script) (*drill.Evaluation, erro
 		}
 		if over {
 			if p.in == nil {
-				return nil, officer.Refuse(codeConsent, "announce another: hotline drill announce FILE",
+				return nil, fault.Refuse(codeConsent, "announce another: hotline drill announce FILE",
 					"the window is over, and the exercise never began here")
 			}
 			return p.evaluate(), nil
@@ -180,7 +182,7 @@ func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, read
 // submitStep signs and submits the statement of a step.
 func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.announcement.until {
-		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
+		return fault.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
 			"the window ends at %s, before the last step", view.Clock(p.announcement.until))
 	}
 	given, err := p.askOfficer(ctx, x)
@@ -219,10 +221,10 @@ func (p *player) askOfficer(ctx context.Context, x *drill.Step) (officer.Consent
 
 // buildStepMessage builds the message for one step of an exercise. Its text carries a marker that
 // identifies the script and the step.
-func (p *player) buildStepMessage(x *drill.Step) *officer.Message {
+func (p *player) buildStepMessage(x *drill.Step) *compose.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)
-	m := &officer.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,
+	m := &compose.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,
 		To: s.To(x), Case: p.in}
 	if of := s.Step(x.Of); of != nil {
 		st := p.known.Find(s, of)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 )
@@ -99,7 +99,7 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 			Now: s.Time(), Statements: []drill.Statement{
 				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
 		_, over, err := p.playNextStep(t.Context())
-		if f := (*officer.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||
+		if f := (*fault.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||
 			errors.As(err, &f) && f.Code != string(c.code) || len(submitted) > 0 {
 			t.Errorf("%s: over %t, %v, %d statements", name, over, err, len(submitted))
 		}

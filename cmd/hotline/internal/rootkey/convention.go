@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -268,7 +268,7 @@ func (p *prompter) confirmDate(c *hotline.Convention, givenDay string, mayAsk bo
 	if givenDay != "" {
 		given, err := ceremony.ParseTime(givenDay)
 		if err == nil && given.Std().UTC().Format(time.DateOnly) != day {
-			err = officer.Refuse(hotline.CodeDocument, "ask the drafter which day was agreed: see hotline convention sign --help",
+			err = fault.Refuse(hotline.CodeDocument, "ask the drafter which day was agreed: see hotline convention sign --help",
 				"the draft is valid from %s in UTC, and not from the day of --valid-from", day)
 		}
 		return err
@@ -279,13 +279,13 @@ func (p *prompter) confirmDate(c *hotline.Convention, givenDay string, mayAsk bo
 		return nil
 	}
 	if !mayAsk {
-		return officer.Refuse(officer.CodeStopped, "if that day was agreed, add --valid-from "+day+"; or else "+earlier, "%s", text)
+		return fault.Refuse(fault.CodeStopped, "if that day was agreed, add --valid-from "+day+"; or else "+earlier, "%s", text)
 	}
 	fmt.Fprintln(p.Err, p.wrapToTerminal("    WARNING: "+text+"."))
 	if yes, err := p.Agree("Hold back all other amendments until then?"); err != nil || yes {
 		return err
 	}
-	return officer.Refuse(officer.CodeStopped, earlier, "nothing is signed")
+	return fault.Refuse(fault.CodeStopped, earlier, "nothing is signed")
 }
 
 func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
@@ -294,7 +294,7 @@ func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
 		return nil, err
 	}
 	if !ceremony.IsDraft(text) {
-		return nil, officer.Refuse(hotline.CodeDocument, "name the draft", "%s is a signed document, not a draft", path)
+		return nil, fault.Refuse(hotline.CodeDocument, "name the draft", "%s is a signed document, not a draft", path)
 	}
 	d, err := ceremony.ParseConventionDraft(text)
 	if err != nil {
@@ -322,7 +322,7 @@ func (f *conventionOutputFlags) writeDocument(d *ceremony.ConventionDraft, draft
 		return writtenConvention{}, err
 	}
 	if before == nil && d.Convention.Version > 1 && len(d.Missing()) == 0 {
-		return writtenConvention{}, officer.Refuse(hotline.CodeNeed,
+		return writtenConvention{}, fault.Refuse(hotline.CodeNeed,
 			"name their folder: hotline convention finish "+strict.Shell(draft)+" --before DIR",
 			"%s has every signature, but no document was written: version %d needs the versions before it",
 			draft, d.Convention.Version)

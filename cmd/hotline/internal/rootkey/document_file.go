@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -145,7 +145,7 @@ func newConventionVerifyCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		if *pin != "" && id.IsZero() { // a zero id would match any convention
-			return officer.Refuse(hotline.CodeDocument, "give the id that you know from elsewhere",
+			return fault.Refuse(hotline.CodeDocument, "give the id that you know from elsewhere",
 				"--id: %s is the id of no convention", *pin)
 		}
 		raw, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
@@ -195,7 +195,7 @@ func unfinishedDraftError(path string) error {
 		return fmt.Errorf("%s: %w", path,
 			hotline.Refuse(hotline.CodeMissingAuthor, "the signature of %s is missing", strings.Join(missing, ", ")))
 	}
-	return officer.Refuse(hotline.CodeDocument, "hotline convention finish DRAFT writes the document",
+	return fault.Refuse(hotline.CodeDocument, "hotline convention finish DRAFT writes the document",
 		"%s has every signature, but is only a draft", path)
 }
 

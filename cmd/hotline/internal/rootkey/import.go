@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/imports"
@@ -40,7 +40,7 @@ func newImportCmd(a *cli.App) *cobra.Command {
 		for _, path := range args {
 			found, err := ceremony.GatherDocuments(path)
 			if err != nil {
-				return officer.Explain(err)
+				return fault.Explain(err)
 			}
 			for _, f := range found {
 				if f.Err != nil {
@@ -100,7 +100,7 @@ func publishDocuments(ctx context.Context, s *cli.Session, list []ceremony.Gathe
 		}
 		if err != nil {
 			failed = cmp.Or(failed, err)
-			r.Outcome, r.Why = "refused", officer.Explain(err).Text
+			r.Outcome, r.Why = "refused", fault.Explain(err).Text
 			if hotline.CodeOf(err) == hotline.CodeUnknown {
 				r.Outcome = "unknown"
 			}

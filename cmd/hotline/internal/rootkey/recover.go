@@ -21,7 +21,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
@@ -71,12 +72,12 @@ func newRecoverFinishCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		if !s.Self.Has(hotline.Authority) {
-			return officer.Refuse(hotline.CodeDenied, "an authority runs hotline recover finish FILE",
+			return fault.Refuse(hotline.CodeDenied, "an authority runs hotline recover finish FILE",
 				"only an authority finishes a recovery, and %s is none", s.Self.Name)
 		}
 		own := s.Directory()
 		if r.Party != own.Party || own.Generation != max(r.Opened, r.Generation+1) && own.Generation != r.Opened {
-			return officer.Refuse(hotline.CodeNeed, "run hotlined recover on the node: it prints the next step",
+			return fault.Refuse(hotline.CodeNeed, "run hotlined recover on the node: it prints the next step",
 				"the file is about generation %d of %s, but generation %d of %s runs", r.Generation,
 				r.Party, own.Generation, own.Party)
 		}
@@ -201,10 +202,10 @@ func restoreLadders(ctx context.Context, s *cli.Session, p *prompter, r *recover
 		if err := p.requireConsent("This is the newest ladder that the recovery has found. Do you put it in force again?"); err != nil {
 			return err
 		}
-		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
+		m := &compose.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
 			Seats: old.Seat, Body: l}
 		if _, err := s.Signer().Deliver(ctx, m); err != nil {
-			return officer.Refuse(hotline.CodeOf(err), "an authority submits a current one: hotline ladder submit FILE",
+			return fault.Refuse(hotline.CodeOf(err), "an authority submits a current one: hotline ladder submit FILE",
 				"the saved ladder is not in force: %v", err)
 		}
 	}
@@ -214,7 +215,7 @@ func restoreLadders(ctx context.Context, s *cli.Session, p *prompter, r *recover
 func (p *prompter) requireConsent(text string) error {
 	yes, err := p.Agree(text)
 	if err == nil && !yes {
-		return officer.Refuse(officer.CodeStopped, "run the same command again to go on from here", "not confirmed")
+		return fault.Refuse(fault.CodeStopped, "run the same command again to go on from here", "not confirmed")
 	}
 	return err
 }
@@ -253,7 +254,7 @@ func reportLostEntries(ctx context.Context, s *cli.Session, p *prompter, r *reco
 	var failed error
 	for _, party := range to {
 		sent, err := s.Signer().Deliver(ctx,
-			&officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
+			&compose.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 				To: []hotline.Party{party}, Body: &hotline.Note{Language: "en", Text: text}})
 		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("%s is not told: %w", party, err))

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/party/instrument"
 	"example.org/hotline/ops/setup"
@@ -254,5 +254,5 @@ func (p *prompter) Secret(label string, chooseNew bool) ([]byte, error) {
 }
 
 // errLeft means that the user quit the ceremony at a prompt.
-var errLeft = officer.Refuse(officer.CodeStopped, "run the same command again to go on from here",
+var errLeft = fault.Refuse(fault.CodeStopped, "run the same command again to go on from here",
 	"the input has ended at a question")

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -37,7 +37,7 @@ func checkKeyToSuspend(ctx context.Context, s *cli.Session, name, given string, 
 
 	id := hotline.ID(o.Key.ID())
 	if !strings.HasPrefix(id.String(), given) {
-		return 0, officer.Refuse(hotline.CodeNotFound, "hotline key show --json FILE prints the key_id of a key file",
+		return 0, fault.Refuse(hotline.CodeNotFound, "hotline key show --json FILE prints the key_id of a key file",
 			"nothing is suspended: the key of %s is now %s, and no earlier key of that officer works", name, id)
 	}
 
@@ -46,7 +46,7 @@ func checkKeyToSuspend(ctx context.Context, s *cli.Session, name, given string, 
 		return 0, nil
 	}
 	if given == "" && !isAsked {
-		return 0, officer.Refuse(codeNewKey,
+		return 0, fault.Refuse(codeNewKey,
 			"if the new key is lost too, run hotline officer suspend "+name+" --key "+id.Short(),
 			"nothing is suspended: %s got a new key at %s, and the old one no longer works", name, view.Clock(replaced))
 	}

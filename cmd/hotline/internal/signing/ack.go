@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -57,8 +59,8 @@ func newAckCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&wholeCase, "case", false, "review and acknowledge all waiting statements in the case of ID")
 	a.AddAllowFlag(cmd)
 	cmd.ValidArgsFunction = a.NewIDCompleter(unacknowledgedIDs)
-	needs := func(args []string) officer.Needs {
-		return officer.Needs{Status: true, Attention: len(args) == 0 || wholeCase, Statements: args}
+	needs := func(args []string) needs.Needs {
+		return needs.Needs{Status: true, Attention: len(args) == 0 || wholeCase, Statements: args}
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if wholeCase {
@@ -76,7 +78,7 @@ func newAckCmd(a *cli.App) *cobra.Command {
 		}
 		open, _ := view.WaitingRows(v)
 		if len(open) == 0 {
-			return officer.Refuse(hotline.CodeNotOwed, "hotline status lists what else needs a person",
+			return fault.Refuse(hotline.CodeNotOwed, "hotline status lists what else needs a person",
 				"no statement waits for an acknowledgement")
 		}
 		return acknowledge(ctx, s, open[0].Duty.Subject.String(), &note, seats, true)

@@ -9,11 +9,12 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // settleEnds asks which end is the attacker's wherever the facts contradict a row, and adds the
 // decisions to the answers.
-func settleEnds(ctx context.Context, s *cli.Session, k hotline.Kind, subjectID string, answers officer.Answers) error {
+func settleEnds(ctx context.Context, s *cli.Session, k hotline.Kind, subjectID string, answers form.Answers) error {
 	for {
 		a, err := s.Composer().ReadAttack(ctx, k, subjectID, answers)
 		if err != nil || !a.Asks() {
@@ -25,7 +26,7 @@ func settleEnds(ctx context.Context, s *cli.Session, k hotline.Kind, subjectID s
 	}
 }
 
-func promptEnds(s *cli.Session, a *officer.Attack, answers officer.Answers) error {
+func promptEnds(s *cli.Session, a *officer.Attack, answers form.Answers) error {
 	b := s.ReaderCodebook()
 	list := a.Doubt.Answers(b, s.Convention().Suite)
 	var labels []string
@@ -42,13 +43,13 @@ func promptEnds(s *cli.Session, a *officer.Attack, answers officer.Answers) erro
 // askedInstead is returned by the prompts of a warning when the officer says that we are attacked.
 type askedInstead struct {
 	subjectID string
-	answers   officer.Answers // the first answers of the request
+	answers   form.Answers // the first answers of the request
 }
 
 func (*askedInstead) Error() string { return "the officer has chosen a request instead of a warning" }
 
 // promptWhoIsAttacked asks whether a warning is the right act for rows that show an attack on us.
-func promptWhoIsAttacked(s *cli.Session, a *officer.Attack, subjectID string, answers officer.Answers) error {
+func promptWhoIsAttacked(s *cli.Session, a *officer.Attack, subjectID string, answers form.Answers) error {
 	b := s.ReaderCodebook()
 	question := strings.Join([]string{a.Sentence(b), b.Text("write.check-we-are-attacked"), b.Text("write.attack-ask")}, "\n")
 	n, err := promptNumber(s, question,

@@ -22,8 +22,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -134,15 +136,15 @@ func parseEnd(a *cli.App, flag, text string) (flood.End, error) {
 	}
 	t, err := a.ParseTime(text)
 	if err != nil {
-		return flood.End{}, officer.Wrong(flag, "%v", err)
+		return flood.End{}, fault.Wrong(flag, "%v", err)
 	}
 	return flood.End{Time: t}, nil
 }
 
-func (o *byStateOptions) choiceFrom(answers officer.Answers) flood.Choice {
+func (o *byStateOptions) choiceFrom(answers form.Answers) flood.Choice {
 	c := flood.Choice{Targets: flood.Targets{Chosen: answers[schema.Victim], Server: o.server}, Least: o.least,
 		Ignore: cli.PartyCodes(o.ignore), NewCases: o.newCases, Answers: answers}
-	if !slices.Contains(answers[schema.To], officer.Everybody) {
+	if !slices.Contains(answers[schema.To], form.Everybody) {
 		c.To = cli.PartyCodes(answers[schema.To])
 	}
 	maps.DeleteFunc(answers, func(name string, _ []string) bool {
@@ -291,7 +293,7 @@ func (d *floodDialogue) askAboutLines(ctx context.Context) error {
 }
 
 func (d *floodDialogue) noAnswer(text string) error {
-	return officer.Wrong("", "%s", d.p.Text("terminal.no-answer", "answer", view.OneLine(text)))
+	return fault.Wrong("", "%s", d.p.Text("terminal.no-answer", "answer", view.OneLine(text)))
 }
 
 // askUntilValid asks a question until take accepts the answer. It shows usual as what an empty
@@ -312,7 +314,7 @@ func (d *floodDialogue) askUntilValid(question codebook.Key, usual string, take 
 		if err = take(answer); err == nil {
 			return nil
 		}
-		text, _, _ := officer.Explain(err).In(d.p.Book)
+		text, _, _ := fault.Explain(err).In(d.p.Book)
 		cli.WriteWrappedText(d.p, text)
 	}
 }
@@ -394,7 +396,7 @@ func (d *floodDialogue) askPeriod(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		f := officer.Explain(err)
+		f := fault.Explain(err)
 		if f.Field != flood.FieldFrom && f.Field != flood.FieldUntil {
 			return err
 		}
@@ -447,7 +449,7 @@ func (d *floodDialogue) prepare(ctx context.Context) (*flood.Plan, error) {
 			return plan, err
 		}
 		lacksTargets := d.choice.Targets.Chosen == nil && d.choice.Targets.Server == ""
-		switch f := officer.Explain(err); {
+		switch f := fault.Explain(err); {
 		case f.Field == flood.FieldTargets && lacksTargets && len(d.log.Targets)+int(d.log.Untargeted) > 0:
 			err = d.askTargets()
 		case f.Code == string(hotline.CodeMissingAuthor) && d.choice.Answers.Text(schema.Releaser) == "":
@@ -460,8 +462,8 @@ func (d *floodDialogue) prepare(ctx context.Context) (*flood.Plan, error) {
 }
 
 func (d *floodDialogue) askReleaser(ctx context.Context) (err error) {
-	questions := d.Composer().Choices(officer.FormOf(hotline.KindInquiry), d.choice.Answers)
-	q := &questions[slices.IndexFunc(questions, func(q officer.Question) bool { return q.Name == schema.Releaser })]
+	questions := d.Composer().Choices(form.Of(hotline.KindInquiry), d.choice.Answers)
+	q := &questions[slices.IndexFunc(questions, func(q guide.Question) bool { return q.Name == schema.Releaser })]
 	q.Must = true
 	describeReleasers(ctx, d.Session, q)
 	d.choice.Answers[schema.Releaser], err = promptQuestion(d.Session, d.p, q)

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -182,8 +182,8 @@ func showTable(s *cli.Session, t *flood.Table, result map[string]any) error {
 		}
 		sent = append(sent, l.Sent, l.ListSent)
 		if l.Err != nil {
-			state["error"] = officer.Explain(l.Err)
-			s.Warn(fmt.Errorf("%s: %w", l.Party, officer.Explain(l.Err)))
+			state["error"] = fault.Explain(l.Err)
+			s.Warn(fmt.Errorf("%s: %w", l.Party, fault.Explain(l.Err)))
 		}
 		states = append(states, state)
 	}
@@ -227,11 +227,11 @@ func partialFailure(cause error, someSent bool) error {
 	if cause == nil {
 		return nil
 	}
-	f := *officer.Explain(cause)
-	if f.Effect == officer.Unreachable && someSent {
-		f.Effect = officer.Unknown
+	f := *fault.Explain(cause)
+	if f.Effect == fault.Unreachable && someSent {
+		f.Effect = fault.Unknown
 	}
-	if f.Effect == officer.Unknown {
+	if f.Effect == fault.Unknown {
 		f.Next = "run the same command again: it sends only what is missing"
 	}
 	return &f

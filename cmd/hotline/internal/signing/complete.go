@@ -9,12 +9,13 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
 // registerFormCompletions registers shell completion for the flags of a form. The choices come from
 // the local convention and directories.
-func registerFormCompletions(a *cli.App, cmd *cobra.Command, f *officer.Form) {
+func registerFormCompletions(a *cli.App, cmd *cobra.Command, f *form.Form) {
 	for _, field := range f.Fields() {
 		if IsRequestOutcomeField(field.Name) {
 			continue
@@ -49,7 +50,7 @@ func unacknowledgedIDs(ctx context.Context, s *officer.Session) (list []cobra.Co
 }
 
 // subjectCompleter returns the statements, cases or hits that a form can be about.
-func subjectCompleter(f *officer.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
+func subjectCompleter(f *form.Form) func(context.Context, *officer.Session) ([]cobra.Completion, error) {
 	return func(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 		if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
 			hits, _, err := s.Reader().Hits(ctx)

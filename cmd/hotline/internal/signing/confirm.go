@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // newConfirmCmd returns the command that tells a party whether the traffic has ended.
@@ -45,7 +45,7 @@ func newConfirmCmd(a *cli.App) *cobra.Command {
 			if err := askWhatIsStillSeen(ctx, s, args[0], given); err != nil {
 				return err
 			}
-			return SendForm(ctx, s, officer.FormOf(hotline.KindInformation), args[0], given)
+			return SendForm(ctx, s, form.Of(hotline.KindInformation), args[0], given)
 		})(cmd, args)
 	}
 	return cmd
@@ -53,7 +53,7 @@ func newConfirmCmd(a *cli.App) *cobra.Command {
 
 // askWhatIsStillSeen asks an officer who says that the traffic continues about the addresses that
 // the other party has taken back, and adds the answer.
-func askWhatIsStillSeen(ctx context.Context, s *cli.Session, subjectID string, given officer.Answers) error {
+func askWhatIsStillSeen(ctx context.Context, s *cli.Session, subjectID string, given form.Answers) error {
 	if !s.IsInteractive() || given[schema.StillSeen] != nil ||
 		!strings.EqualFold(given.Text(schema.Traffic), hotline.TrafficContinues.String()) {
 		return nil

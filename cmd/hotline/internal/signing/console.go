@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
+	"example.org/hotline/ops/officer/fault"
 )
 
 func newConsoleCmd(a *cli.App) *cobra.Command {
@@ -50,7 +51,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, stop := cli.InterruptibleContext(cmd)
 		defer stop()
-		warn := func(err error) { fmt.Fprint(a.Err, hotline.ErrorLine("hotline", officer.Explain(err).Error())) }
+		warn := func(err error) { fmt.Fprint(a.Err, hotline.ErrorLine("hotline", fault.Explain(err).Error())) }
 		// Options.Keep is unset, so the officer's key is not handed to a background agent.
 		o := officer.Options{Home: a.Home, Ask: a.AskSecret, Now: a.Clock, Warn: warn, Later: true}
 		if cmd.Flags().Changed("passphrase") {
@@ -58,7 +59,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		}
 		open, failed, err := openSessions(ctx, a, o, args, cmd.LocalFlags())
 		if err != nil {
-			return officer.Explain(err)
+			return fault.Explain(err)
 		}
 		for _, s := range open {
 			defer s.Close()
@@ -75,7 +76,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 			Language: a.ReaderCodebook().Language(), Port: port, Lock: lock, Now: a.Clock, Warn: warn,
 			Ring: func(line string) { printAndRingBell(a, line) }, ByAddress: byAddress})
 		if err != nil {
-			return officer.Explain(err)
+			return fault.Explain(err)
 		}
 		place, err := printConsoleAccess(a, c)
 		if err != nil {

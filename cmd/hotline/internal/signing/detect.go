@@ -20,6 +20,8 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -35,7 +37,7 @@ const reportMemoryTarget = 128 << 20
 // newDetectCmd returns the command that enters a detection by hand, or imports hits from a sensor's
 // file.
 func newDetectCmd(a *cli.App) *cobra.Command {
-	form := officer.FormOf(hotline.KindDetection)
+	form := form.Of(hotline.KindDetection)
 	var f sensorFileFlags
 	cmd := &cobra.Command{
 		Use:   "detect --text TEXT | detect --from KIND FILE|-",
@@ -90,14 +92,14 @@ func newDetectCmd(a *cli.App) *cobra.Command {
 }
 
 // submitDetectionOnce enters a detection, unless one with the same key is in the log.
-func submitDetectionOnce(ctx context.Context, s *cli.Session, idempotencyKey string, answers officer.Answers) error {
+func submitDetectionOnce(ctx context.Context, s *cli.Session, idempotencyKey string, answers form.Answers) error {
 	if s.IsInteractive() {
 		if err := settleObservations(s, hotline.KindDetection, answers); err != nil {
 			return err
 		}
 	}
 	prepare := func() (*officer.Act, error) { return s.PrepareDetection(ctx, answers, idempotencyKey) }
-	asks := showsPastedRows(s, officer.FormOf(hotline.KindDetection), answers)
+	asks := showsPastedRows(s, form.Of(hotline.KindDetection), answers)
 	a, r, err := consent{prepare: prepare, confirm: confirmStatement(ctx, s), alwaysAsks: asks}.sign(ctx, s)
 	if err != nil {
 		return err
@@ -268,7 +270,7 @@ func explainFullQueue(s *cli.Session, err error, left, total int) error {
 	if err == nil {
 		return nil
 	}
-	f := *officer.Explain(err)
+	f := *fault.Explain(err)
 	if f.Code != string(hotline.CodeBusy) {
 		return err
 	}
@@ -297,7 +299,7 @@ func checkSensorFileReadable(r *sensor.Report, kind string) error {
 		}
 		cause += r.Problems[0].Text
 	}
-	return officer.Refuse(hotline.CodeMalformed, "name the right kind with --from, or correct the file",
+	return fault.Refuse(hotline.CodeMalformed, "name the right kind with --from, or correct the file",
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 

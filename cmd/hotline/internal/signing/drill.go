@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/player"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -42,7 +44,7 @@ cases and duties of its own. People are woken as by the real thing, and told so 
 
 // unusableScriptError returns the error for a script or case that cannot be evaluated.
 func unusableScriptError(hint, format string, args ...any) error {
-	return &officer.Failure{Effect: officer.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...),
+	return &fault.Failure{Effect: fault.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...),
 		Next: hint}
 }
 
@@ -69,7 +71,7 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 			}
 			if local, err := officer.Local(a.Home, a.Clock); err == nil { // anybody may check a script
 				for _, p := range player.Unfit(local.Convention(), s) {
-					a.PrintWarning(officer.Refuse(hotline.CodeNoPart, "leave it out of the script",
+					a.PrintWarning(fault.Refuse(hotline.CodeNoPart, "leave it out of the script",
 						"%s (%s) has no part in alerts, so this exercise cannot be announced", p,
 						local.Convention().Member(p).Type()))
 				}
@@ -140,13 +142,13 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 		if err != nil || begins == 0 {
 			return cli.NewUsageError("--from %q is no time as 2026-12-01T09:00:00Z", from)
 		}
-		urgency, err := officer.ParsePrecedence(precedence)
+		urgency, err := form.ParsePrecedence(precedence)
 		if err != nil {
 			return err
 		}
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 			if s.Party() != x.Lead {
-				return officer.Refuse(hotline.CodeWrongSender, "have them announce it",
+				return fault.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
 			return SignAndSend(ctx, s, player.Announcement(s.Convention(), x, begins, urgency))
@@ -246,7 +248,7 @@ func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
 func showEvaluation(s *cli.Session, v *drill.Evaluation) error {
 	err := s.PrintJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { WriteEvaluation(p, v) })
 	if err == nil && !v.AllMet {
-		err = officer.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
+		err = fault.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)
 	}
 	return err

@@ -15,6 +15,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -34,12 +37,12 @@ func newFormCmds(a *cli.App) []*cobra.Command {
 			if err != nil {
 				return err
 			}
-			return promptForm(ctx, s, f, "", officer.Answers{})
+			return promptForm(ctx, s, f, "", form.Answers{})
 		})(cmd, args)
 	}
 	list := []*cobra.Command{send, newConfirmCmd(a)}
-	for i := range officer.Forms {
-		f := &officer.Forms[i]
+	for i := range form.Forms {
+		f := &form.Forms[i]
 		switch verb := cli.TopLevelCommands[f.Kind]; {
 		case f.Kind == hotline.KindQuestion:
 			list = append(list, newQuestionCmd(a, newFormCmd(a, verb, f)))
@@ -53,7 +56,7 @@ func newFormCmds(a *cli.App) []*cobra.Command {
 }
 
 // newFormCmd makes the command of a form, with a flag for each answer.
-func newFormCmd(a *cli.App, verb string, f *officer.Form) *cobra.Command {
+func newFormCmd(a *cli.App, verb string, f *form.Form) *cobra.Command {
 	cmd := &cobra.Command{Use: verb, Short: f.Short, Long: f.Short + ".", Args: cobra.NoArgs}
 	if f.Long != "" {
 		cmd.Long += "\n\n" + f.Long
@@ -72,7 +75,7 @@ func newFormCmd(a *cli.App, verb string, f *officer.Form) *cobra.Command {
 		cmd.Flags().StringVar(&file, "file", "", "the body as JSON")
 		cmd.Long += "\n\n--file holds the whole body as JSON, as hotline show --json prints it; then no other flag may set a part of the body."
 	}
-	var answers officer.Answers
+	var answers form.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		answers = answersFromFlags(cmd)
 		for _, name := range []string{schema.Attached, schema.Named} {
@@ -94,7 +97,7 @@ func newFormCmd(a *cli.App, verb string, f *officer.Form) *cobra.Command {
 		}
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) officer.Needs { return f.Needs(strings.Join(args, ""), answers) }
+	needs := func(args []string) needs.Needs { return f.Needs(strings.Join(args, ""), answers) }
 	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		return sendOrPrompt(ctx, s, f, strings.Join(args, ""), answers, file == "" && a.IsInteractive())
 	})
@@ -123,7 +126,7 @@ func newFormCmd(a *cli.App, verb string, f *officer.Form) *cobra.Command {
 
 // addSubjectArg declares the command's positional argument: the hit, case or statement that the
 // form refers to. At a terminal it is optional.
-func addSubjectArg(a *cli.App, cmd *cobra.Command, f *officer.Form) {
+func addSubjectArg(a *cli.App, cmd *cobra.Command, f *form.Form) {
 	switch {
 	case f.Kind == hotline.KindDetection:
 		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" INQUIRY | "+cmd.Use+" --text TEXT", cobra.MaximumNArgs(1)
@@ -138,7 +141,7 @@ func addSubjectArg(a *cli.App, cmd *cobra.Command, f *officer.Form) {
 			}
 			return cobra.ExactArgs(1)(cmd, args)
 		}
-	case f.To == officer.Chosen:
+	case f.To == form.Chosen:
 		cmd.Use += " --to PARTY"
 	default:
 		cmd.Use += " --releaser OFFICER"
@@ -150,7 +153,7 @@ func addSubjectArg(a *cli.App, cmd *cobra.Command, f *officer.Form) {
 
 // sendOrPrompt sends a form with the given answers. If mayPrompt is set, it prompts for missing
 // ones.
-func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers,
+func sendOrPrompt(ctx context.Context, s *cli.Session, f *form.Form, subjectID string, answers form.Answers,
 	mayPrompt bool) error {
 	if mayPrompt {
 		if err := settleObservations(s, f.Kind, answers); err != nil {
@@ -181,38 +184,38 @@ func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectI
 
 // leavesReleaserOpen reports whether a command names no releaser. A person then expects the
 // questions of a draft, except for a request that is filled in from its subject.
-func leavesReleaserOpen(f *officer.Form, subjectID string, answers officer.Answers) bool {
+func leavesReleaserOpen(f *form.Form, subjectID string, answers form.Answers) bool {
 	_, isAnswered := answers[schema.Releaser]
 	isFilledIn := f.Kind == hotline.KindInquiry && subjectID+answers.Text(schema.Onward) != ""
-	isAsked := slices.ContainsFunc(f.Fields(), func(x officer.Field) bool { return x.Name == schema.Releaser })
+	isAsked := slices.ContainsFunc(f.Fields(), func(x form.Field) bool { return x.Name == schema.Releaser })
 	return isAsked && !isAnswered && !isFilledIn
 }
 
 // SendForm makes the statement of a form, signs and sends it.
-func SendForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers) error {
+func SendForm(ctx context.Context, s *cli.Session, f *form.Form, subjectID string, answers form.Answers) error {
 	prepare := func() (*officer.Act, error) { return s.Prepare(ctx, f, subjectID, answers) }
 	return consent{prepare: prepare, confirm: confirmStatement(ctx, s), alwaysAsks: showsPastedRows(s, f, answers)}.send(ctx, s)
 }
 
 // showsPastedRows reports whether a person is to see what a detection has made of their text.
-func showsPastedRows(s *cli.Session, f *officer.Form, answers officer.Answers) bool {
+func showsPastedRows(s *cli.Session, f *form.Form, answers form.Answers) bool {
 	return s.IsInteractive() && f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
 }
 
 // isMissingAnswer reports whether err is about a missing answer, which an officer at a terminal can
 // be prompted for.
-func isMissingAnswer(err error, answers officer.Answers) bool {
-	var f *officer.Failure
+func isMissingAnswer(err error, answers form.Answers) bool {
+	var f *fault.Failure
 	if !errors.As(err, &f) {
 		return false
 	}
-	return f.Effect == officer.Invalid && answers.Text(f.Field) == "" ||
+	return f.Effect == fault.Invalid && answers.Text(f.Field) == "" ||
 		f.Code == string(hotline.CodeMissingAuthor) && answers.Text(schema.Releaser) == ""
 }
 
 // checkChoices refuses answers that the local convention and directories rule out, such as an
 // unknown party. It leaves our own officers to the session: the local directory may not be in force.
-func checkChoices(a *cli.App, f *officer.Form, answers officer.Answers) error {
+func checkChoices(a *cli.App, f *form.Form, answers form.Answers) error {
 	s, err := officer.Local(a.Home, a.Clock)
 	if err == nil {
 		err = s.Composer().CheckChoices(f, answers)
@@ -220,14 +223,14 @@ func checkChoices(a *cli.App, f *officer.Form, answers officer.Answers) error {
 	if err == nil {
 		return nil
 	}
-	if failure := officer.Explain(err); failure.Field == schema.Releaser || failure.Code == string(hotline.CodeNeed) {
+	if failure := fault.Explain(err); failure.Field == schema.Releaser || failure.Code == string(hotline.CodeNeed) {
 		return nil
 	}
 	return err
 }
 
 // addFieldFlags adds a flag for each answer of a form.
-func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
+func addFieldFlags(cmd *cobra.Command, fields []form.Field) {
 	flags := cmd.Flags()
 	for _, x := range fields {
 		switch {
@@ -251,8 +254,8 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 }
 
 // answersFromFlags returns the flags that were given.
-func answersFromFlags(cmd *cobra.Command) officer.Answers {
-	answers := officer.Answers{}
+func answersFromFlags(cmd *cobra.Command) form.Answers {
+	answers := form.Answers{}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if list, ok := f.Value.(pflag.SliceValue); ok {
 			answers[f.Name] = list.GetSlice()
@@ -281,7 +284,7 @@ const maxBodyFile = 256 << 10
 
 // addFileToError adds the file name, if there is one, to an error about a statement's body.
 func addFileToError(path string, err error) error {
-	var f *officer.Failure
+	var f *fault.Failure
 	if path == "" || !errors.As(err, &f) || f.Field != "" {
 		return err
 	}

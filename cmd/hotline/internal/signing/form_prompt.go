@@ -16,14 +16,18 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/dayonly"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
 // promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
 // sends it once the officer agrees.
-func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers) error {
+func promptForm(ctx context.Context, s *cli.Session, f *form.Form, subjectID string, answers form.Answers) error {
 	p := s.NewPrinter(s.Err)
 	if f.About != "" && subjectID == "" {
 		var err error
@@ -55,8 +59,8 @@ func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID 
 // PromptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
 // asks the optional questions. fromFlags holds the answers from the command line; afterPrompts
 // holds those and the ones typed at prompts.
-func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *officer.Form, subjectID string,
-	fromFlags, afterPrompts officer.Answers, askOptional bool) (*officer.Act, error) {
+func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *form.Form, subjectID string,
+	fromFlags, afterPrompts form.Answers, askOptional bool) (*officer.Act, error) {
 	asked, refused := map[string]bool{}, ""
 	var takenUrgency []string // the proposed precedence, if the officer has agreed to it
 	for {
@@ -74,7 +78,7 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 		if err != nil {
 			return nil, err
 		}
-		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
+		i := slices.IndexFunc(g.Questions, func(q guide.Question) bool {
 			_, known := afterPrompts[q.Name]
 			// Later answers can make a statement more urgent, such as that the traffic continues.
 			isOutdated := q.Name == schema.Precedence && takenUrgency != nil && !slices.Equal(takenUrgency, q.Usual)
@@ -99,7 +103,7 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 		if promptsToRepeat(g.Questions, err) == nil {
 			return a, err
 		}
-		wrong := officer.Explain(err)
+		wrong := fault.Explain(err)
 		fmt.Fprintln(p, wrong.Text)
 		refused = wrong.Field
 	}
@@ -107,8 +111,8 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 
 // answersToSign returns the answers to the present questions. It passes on flags for which the form
 // has no question, so that they are used or refused, never dropped.
-func answersToSign(g *officer.Guide, fromFlags, afterPrompts officer.Answers) officer.Answers {
-	merged := officer.Answers{}
+func answersToSign(g *guide.Guide, fromFlags, afterPrompts form.Answers) form.Answers {
+	merged := form.Answers{}
 	maps.Copy(merged, fromFlags)
 	for _, q := range g.Questions {
 		list, isAnswered := afterPrompts[q.Name]
@@ -125,14 +129,14 @@ func answersToSign(g *officer.Guide, fromFlags, afterPrompts officer.Answers) of
 
 // isAlwaysAsked reports whether the officer is prompted for q even when optional questions are
 // skipped.
-func isAlwaysAsked(g *officer.Guide, q *officer.Question) bool {
+func isAlwaysAsked(g *guide.Guide, q *guide.Question) bool {
 	return q.Must || q.Prominent || q.Name == schema.Text || q.Name == schema.Note || q.Name == schema.Precedence && g.Subject == nil ||
 		q.Name == schema.Case && g.Kind == hotline.KindHandover ||
 		q.Name == schema.Request || q.Name == schema.Tell || IsRequestOutcomeField(q.Name)
 }
 
 // promptQuestion prompts for the answer to q until it is valid.
-func promptQuestion(s *cli.Session, p *terminal.Sheet, q *officer.Question) ([]string, error) {
+func promptQuestion(s *cli.Session, p *terminal.Sheet, q *guide.Question) ([]string, error) {
 	if len(q.Asks) > 0 {
 		return promptDecisionQuestions(s, p, q)
 	}
@@ -174,7 +178,7 @@ func promptQuestion(s *cli.Session, p *terminal.Sheet, q *officer.Question) ([]s
 
 // formatInputPrompt returns the input prompt for q. It shows the default, which an empty line
 // accepts.
-func formatInputPrompt(p *terminal.Sheet, q *officer.Question) string {
+func formatInputPrompt(p *terminal.Sheet, q *guide.Question) string {
 	text := ""
 	if q.Many && len(q.Choices) > 1 {
 		text = p.Text("terminal.several") + " "
@@ -197,7 +201,7 @@ func formatInputPrompt(p *terminal.Sheet, q *officer.Question) string {
 }
 
 // choiceLabel returns the label of a choice, in the reader's language if it is a code.
-func choiceLabel(p *terminal.Sheet, c officer.Choice) string {
+func choiceLabel(p *terminal.Sheet, c form.Choice) string {
 	if c.Text == "" {
 		return p.Isolate(view.OneLine(cmp.Or(c.Words, c.Answer))) // a second line would pass for a choice
 	}
@@ -206,7 +210,7 @@ func choiceLabel(p *terminal.Sheet, c officer.Choice) string {
 
 // parseAnswer parses a typed line into answers to q, or returns the part that is invalid. An empty
 // line selects the defaults.
-func parseAnswer(q *officer.Question, line string) (list []string, wrong string) {
+func parseAnswer(q *guide.Question, line string) (list []string, wrong string) {
 	if line == "" {
 		return q.Usual, ""
 	}
@@ -228,7 +232,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 		}
 		i, err := strconv.Atoi(part)
 		if err != nil {
-			i = 1 + slices.IndexFunc(q.Choices, func(c officer.Choice) bool {
+			i = 1 + slices.IndexFunc(q.Choices, func(c form.Choice) bool {
 				return strings.EqualFold(c.Answer, part) || strings.EqualFold(c.Words, part)
 			})
 		}
@@ -245,7 +249,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 
 // isEndDate reports whether an answer ends a period with a date alone. The form must see that as
 // typed, because it means the end of that day.
-func isEndDate(q *officer.Question, answer string) bool {
+func isEndDate(q *guide.Question, answer string) bool {
 	return schema.ByFlag(q.Name).IsEnd && dayonly.Date(answer) != ""
 }
 
@@ -263,7 +267,7 @@ func promptOptions(s *cli.Session, first string) ([]string, error) {
 }
 
 // promptDecisionQuestions asks the convention's decision questions.
-func promptDecisionQuestions(s *cli.Session, p *terminal.Sheet, q *officer.Question) (list []string, err error) {
+func promptDecisionQuestions(s *cli.Session, p *terminal.Sheet, q *guide.Question) (list []string, err error) {
 	for i, text := range q.Asks {
 		text = view.TranslateDecisionText(p.Book, &s.Convention().Convention, text)
 		for {
@@ -282,7 +286,7 @@ func promptDecisionQuestions(s *cli.Session, p *terminal.Sheet, q *officer.Quest
 
 // nothingToReferenceHint returns the hint for a form that has no hit, case or statement to refer
 // to.
-func nothingToReferenceHint(f *officer.Form) string {
+func nothingToReferenceHint(f *form.Form) string {
 	switch f.Kind {
 	case hotline.KindAssessment:
 		return "hotline adopt begins a case"
@@ -294,7 +298,7 @@ func nothingToReferenceHint(f *officer.Form) string {
 
 // promptSubject asks which statement, case or hit a form refers to. It returns "" if that is
 // optional and the officer chose none.
-func promptSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *officer.Form) (string, error) {
+func promptSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *form.Form) (string, error) {
 	if f.Kind == hotline.KindDetection {
 		return pickSubjectOrHit(ctx, s, p, p.Text("terminal.own-words")+" ", nil, nil)
 	}
@@ -303,7 +307,7 @@ func promptSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *of
 		return "", err
 	}
 	if len(list) == 0 {
-		return "", officer.Refuse(hotline.CodeNotFound, nothingToReferenceHint(f), "no case or statement waits for this")
+		return "", fault.Refuse(hotline.CodeNotFound, nothingToReferenceHint(f), "no case or statement waits for this")
 	}
 	var ids, lines []string
 	for _, x := range list {
@@ -345,21 +349,21 @@ func pickSubjectFromMenu(s *cli.Session, p *terminal.Sheet, noSubjectLabel strin
 		if typed == "0" && noSubjectLabel != "" {
 			return "", nil
 		}
-		if id := officer.PlainID(typed); officer.CheckID(id) == nil {
+		if id := needs.PlainID(typed); needs.CheckID(id) == nil {
 			return id, nil
 		}
 	}
 }
 
 // chooseForm asks which kind of statement the officer wants to send.
-func chooseForm(s *cli.Session, p *terminal.Sheet) (*officer.Form, error) {
-	var list []*officer.Form
+func chooseForm(s *cli.Session, p *terminal.Sheet) (*form.Form, error) {
+	var list []*form.Form
 	if err := s.Profile().Restriction(s.Party()); err != nil {
 		s.PrintWarning(err)
 	}
 	fmt.Fprintln(p, p.Text("write.choose"))
-	for i := range officer.Forms {
-		if f := &officer.Forms[i]; cli.TopLevelCommands[f.Kind] == "" && s.Profile().MaySign(f) {
+	for i := range form.Forms {
+		if f := &form.Forms[i]; cli.TopLevelCommands[f.Kind] == "" && s.Profile().MaySign(f) {
 			list = append(list, f)
 			fmt.Fprintf(p, "  %2d  %s\n", len(list),
 				p.Short(terminal.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
@@ -373,7 +377,7 @@ func chooseForm(s *cli.Session, p *terminal.Sheet) (*officer.Form, error) {
 		if n, err := strconv.Atoi(answer); err == nil && n >= 1 && n <= len(list) {
 			return list[n-1], nil
 		}
-		if i := slices.IndexFunc(list, func(f *officer.Form) bool {
+		if i := slices.IndexFunc(list, func(f *form.Form) bool {
 			return strings.EqualFold(f.Kind.String(), answer)
 		}); i >= 0 {
 			return list[i], nil

@@ -11,7 +11,10 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/agent"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/homes"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -46,7 +49,7 @@ func newLockCmd(a *cli.App) *cobra.Command {
 				}
 			})
 			if faults != nil {
-				return officer.Refuse(codeNotLocked, "correct the cause that the text names, then try again",
+				return fault.Refuse(codeNotLocked, "correct the cause that the text names, then try again",
 					"a key may still be UNLOCKED: %s", view.OneLine(faults.Error()))
 			}
 			return err
@@ -76,13 +79,13 @@ func homesToLock(given string) []string {
 // lockHome locks the key of one folder. It fails unless the next signature needs a typed secret.
 func lockHome(home string) (wasOpen bool, err error) {
 	// Lock first: the settings may have been damaged after the key was unlocked.
-	wasOpen, err = officer.Lock(home)
+	wasOpen, err = agent.StopSigning(home)
 	settings, _, unread := officer.Load(home) // a fault in the documents does not matter here
 	switch {
 	case settings == nil:
 		return wasOpen, fmt.Errorf("--home must name your folder, and its settings must be readable: %w", unread)
 	case err == nil && settings.Passphrase != "prompt":
-		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", officer.SettingsFile, home)
+		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", profile.SettingsFile, home)
 	}
 	return wasOpen, err
 }

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 )
 
 // TrafficFileFlag is the name of the flag that takes a file of observed attack traffic.
@@ -150,9 +151,9 @@ func promptObservations(s *cli.Session, first string) ([]string, error) {
 }
 
 // settleObservations asks about each pasted row that could be read in two ways.
-func settleObservations(s *cli.Session, k hotline.Kind, answers officer.Answers) error {
+func settleObservations(s *cli.Session, k hotline.Kind, answers form.Answers) error {
 	p := s.NewPrinter(s.Err)
-	return s.Composer().SettleObservations(p.Book, k, answers, func(question string, choices []officer.Choice) (string, error) {
+	return s.Composer().SettleObservations(p.Book, k, answers, func(question string, choices []form.Choice) (string, error) {
 		if choices == nil {
 			fmt.Fprintln(p)
 			cli.WriteWrappedText(p, strings.Split(question, "\n")...)

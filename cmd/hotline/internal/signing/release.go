@@ -14,7 +14,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -40,7 +43,7 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask; a doubt then stops the release, unless --despite names its code")
 	a.AddAllowFlag(cmd)
 	cmd.ValidArgsFunction = a.NewIDCompleter(draftIDs)
-	needs := func([]string) officer.Needs { return officer.Needs{Drafts: true} }
+	needs := func([]string) needs.Needs { return needs.Needs{Drafts: true} }
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		id := strings.Join(args, "")
 		if id == "" && a.IsInteractive() {
@@ -75,7 +78,7 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, 
 		all, err := s.Reader().Drafts(ctx)
 		return append([]*view.Draft{d}, flood.ListsOf(d, all)...), err
 	}
-	if code := hotline.Code(officer.Explain(err).Code); code != hotline.CodeNotFound && code != hotline.CodeDuplicate {
+	if code := hotline.Code(fault.Explain(err).Code); code != hotline.CodeNotFound && code != hotline.CodeDuplicate {
 		return nil, err // The id is that of a draft, so it must not release another.
 	}
 	if list, failed := s.Reader().DraftsInCase(ctx, id); len(list) > 0 || failed != nil {
@@ -88,7 +91,7 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, 
 func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes bool) error {
 	expect := func() {
 		for _, d := range list {
-			needs := officer.NeedsToSign(&d.Statement.Header, d.Body)
+			needs := needs.ToSign(&d.Statement.Header, d.Body)
 			needs.NewestNotes = d.Statement.Header.Kind == hotline.KindHandover
 			s.Reader().Expect(ctx, needs)
 		}
@@ -143,7 +146,7 @@ func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet,
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
 	writeRetracted(ctx, s, p, &st.Header)
-	for _, part := range officer.CorrectionParts(d) {
+	for _, part := range draft.CorrectionParts(d) {
 		p.Line()
 		cli.WriteWrappedText(p, p.Text("write.also-leaves"))
 		p.WriteStatement(s.Documents, part.Statement, part.Body)

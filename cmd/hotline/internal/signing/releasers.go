@@ -7,13 +7,13 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/suspended"
 )
 
 // describeReleasers takes suspended officers, whom the directory still lists, out of a choice among
 // releasers, and says who is on call. Order and default stay, because scripts answer by them.
-func describeReleasers(ctx context.Context, s *cli.Session, q *officer.Question) {
+func describeReleasers(ctx context.Context, s *cli.Session, q *guide.Question) {
 	if q.Name != schema.Releaser || len(q.Choices) < 2 {
 		return
 	}

@@ -10,6 +10,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -71,7 +74,7 @@ func needsNewReview(p *terminal.Sheet, given officer.Consent, err error) bool {
 	if err == nil || given.Shown == nil {
 		return false
 	}
-	news := officer.Explain(err)
+	news := fault.Explain(err)
 	if !errors.Is(err, officer.ErrOutdated) && news.Despite == nil {
 		return false
 	}
@@ -90,7 +93,7 @@ func confirmStatement(ctx context.Context, s *cli.Session) func(*officer.Act, *o
 }
 
 // writeStatement prints a statement before the question whether to sign it.
-func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *officer.Unsigned) {
+func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *sign.Unsigned) {
 	st := u.Whole()
 	fmt.Fprintln(p)
 	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
@@ -131,13 +134,13 @@ func writeRetracted(ctx context.Context, s *cli.Session, p *terminal.Sheet, h *h
 }
 
 // confirmSigning shows the review of a message, and asks whether to sign and send it.
-func confirmSigning(s *cli.Session, p *terminal.Sheet, m *officer.Message, r *officer.SigningReview) error {
+func confirmSigning(s *cli.Session, p *terminal.Sheet, m *compose.Message, r *officer.SigningReview) error {
 	writeReview(p, r)
 	return s.PromptForYes(questionToSign(s, p.Book, m) + " ")
 }
 
 // questionToSign asks whether to sign a message, and says so if that only makes a draft.
-func questionToSign(s *cli.Session, b *codebook.Book, m *officer.Message) string {
+func questionToSign(s *cli.Session, b *codebook.Book, m *compose.Message) string {
 	if m.Cosigner != nil {
 		return b.Say("confirm-draft", "kind", b.Kind(m.Kind), "officer", s.Self.Name, "releaser", m.Cosigner.Name)
 	}
@@ -154,7 +157,7 @@ func (c consent) send(ctx context.Context, s *cli.Session) error {
 }
 
 // SignAndSend signs and sends a message that the command has made, and prints the outcome.
-func SignAndSend(ctx context.Context, s *cli.Session, m *officer.Message) error {
+func SignAndSend(ctx context.Context, s *cli.Session, m *compose.Message) error {
 	prepare := func() (*officer.Act, error) { return s.PrepareMessages(ctx, m) }
 	return consent{prepare: prepare, confirm: confirmStatement(ctx, s)}.send(ctx, s)
 }

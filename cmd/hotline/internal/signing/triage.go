@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -90,7 +91,7 @@ func newDismissCmd(a *cli.App) *cobra.Command {
 		}
 		dismissed, err := s.Connection().DismissHits(ctx, keys)
 		if len(dismissed) == 0 {
-			return cmp.Or(err, officer.Refuse(hotline.CodeNotFound, "hotline triage lists the hits", "no such hit waits"))
+			return cmp.Or(err, fault.Refuse(hotline.CodeNotFound, "hotline triage lists the hits", "no such hit waits"))
 		}
 		result := map[string]any{"dismissed": dismissed[0], "keys": dismissed}
 		return errors.Join(err, s.PrintJSONOrText(result, func(w io.Writer) {
@@ -148,7 +149,7 @@ func confirmMatchingHits(ctx context.Context, s *cli.Session, match string, yes 
 		p.Line(p.Isolate(h.Key[:12]), p.Formatter().HitLine(&h))
 	}
 	if len(keys) == 0 {
-		return nil, officer.Refuse(hotline.CodeStale, "hotline triage lists the hits", "no hit was dismissed")
+		return nil, fault.Refuse(hotline.CodeStale, "hotline triage lists the hits", "no hit was dismissed")
 	}
 	return keys, nil
 }

@@ -16,6 +16,10 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -42,16 +46,16 @@ func newWarnCmd(a *cli.App) *cobra.Command {
 		Long:  warnHelp,
 		Args:  cobra.MaximumNArgs(1),
 	}
-	addFieldFlags(cmd, officer.WarningFields())
+	addFieldFlags(cmd, guide.WarningFields())
 	a.AddAllowFlag(cmd)
 	yes := cmd.Flags().Bool("yes", false, "ask nothing")
-	cmd.ValidArgsFunction = a.NewIDCompleter(subjectCompleter(officer.FormOf(hotline.KindDetection)))
-	var answers officer.Answers
+	cmd.ValidArgsFunction = a.NewIDCompleter(subjectCompleter(form.Of(hotline.KindDetection)))
+	var answers form.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		answers = answersFromFlags(cmd)
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) officer.Needs { return officer.NeedsOfWarning(strings.Join(args, "")) }
+	needs := func(args []string) needs.Needs { return officer.NeedsOfWarning(strings.Join(args, "")) }
 	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
 			return err
@@ -69,7 +73,7 @@ func newWarnCmd(a *cli.App) *cobra.Command {
 
 // signWarning plans a warning and signs it. Unless yes is set, it asks for the answers and for the
 // officer's consent, and asks again if the review has become out of date.
-func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers officer.Answers, yes bool) error {
+func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers form.Answers, yes bool) error {
 	plan := promptWarning
 	if yes {
 		plan = planWarning
@@ -77,7 +81,7 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 	for {
 		w, err := plan(ctx, s, subjectID, answers)
 		if instead, ok := errors.AsType[*askedInstead](err); ok {
-			return promptForm(ctx, s, officer.FormOf(hotline.KindInquiry), instead.subjectID, instead.answers)
+			return promptForm(ctx, s, form.Of(hotline.KindInquiry), instead.subjectID, instead.answers)
 		} else if err != nil {
 			return err
 		}
@@ -101,13 +105,13 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 // addWayOn adds to the failure of a stopped warning the command that goes on with its case. That
 // repeats the answers which the detection does not keep, or the warning would leave without them.
 // Those with unfit content are only named.
-func addWayOn(err error, answers officer.Answers, unfit []string) error {
-	f := *officer.Explain(err)
+func addWayOn(err error, answers form.Answers, unfit []string) error {
+	f := *fault.Explain(err)
 	if f.Case == "" {
 		return err
 	}
 	command := []string{"hotline", "warn", f.Case[:len(hotline.ID{}.Short())]}
-	names, way := officer.FieldsAfterDetection(), "to go on with this case"
+	names, way := guide.FieldsAfterDetection(), "to go on with this case"
 	if len(unfit) > 0 {
 		names = slices.DeleteFunc(append(names, schema.To), func(name string) bool { return slices.Contains(unfit, name) })
 		way += ", correct --" + strings.Join(unfit, " and --") + ", and add that to"
@@ -122,11 +126,11 @@ func addWayOn(err error, answers officer.Answers, unfit []string) error {
 }
 
 // explainMissingAddressee adds to the failure of a warning why no addressee could be proposed.
-func explainMissingAddressee(s *cli.Session, w *officer.Warning, answers officer.Answers, err error) error {
+func explainMissingAddressee(s *cli.Session, w *officer.Warning, answers form.Answers, err error) error {
 	if w.Err() == nil || len(w.Unfit) > 0 || answers.Text(schema.To) != "" || w.Victims == nil || len(w.Victims.Proposed) > 0 {
 		return err
 	}
-	f := *officer.Explain(err)
+	f := *fault.Explain(err)
 	f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, w.DescribeTargetOwners(s.ReaderCodebook())...), "; "), ".")
 	if w.Attack != nil && w.Attack.OnUs {
 		const ask = "if we are attacked, hotline inquire --to PARTY asks the state that it comes from; add --request stop"
@@ -145,7 +149,7 @@ type reviewedWarning struct {
 // planWarning plans a warning from the given answers, without prompting, and prints the statements
 // to be signed.
 func planWarning(ctx context.Context, s *cli.Session, subjectID string,
-	answers officer.Answers) (*reviewedWarning, error) {
+	answers form.Answers) (*reviewedWarning, error) {
 	w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
 	if err != nil {
 		return nil, err
@@ -169,7 +173,7 @@ func planWarning(ctx context.Context, s *cli.Session, subjectID string,
 
 // promptWarning asks for the missing answers of a warning, and returns it once the officer agrees.
 func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
-	answers officer.Answers) (*reviewedWarning, error) {
+	answers form.Answers) (*reviewedWarning, error) {
 	p := s.NewPrinter(s.Err)
 	if subjectID == "" && answers.Text(schema.Text) == "" && answers.Text(schema.Observation) == "" {
 		var err error
@@ -202,7 +206,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 			if ask = promptsToRepeat(w.Questions, err); ask == nil {
 				return nil, err
 			}
-			text, _, _ := officer.Explain(err).In(p.Book)
+			text, _, _ := fault.Explain(err).In(p.Book)
 			cli.WriteWrappedText(p, text)
 		}
 		if len(ask) == 0 && len(w.Steps) == 0 {
@@ -234,8 +238,8 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 	}
 }
 
-func promptWarningQuestions(s *cli.Session, p *terminal.Sheet, w *officer.Warning, ask []officer.Question,
-	answers officer.Answers) (err error) {
+func promptWarningQuestions(s *cli.Session, p *terminal.Sheet, w *officer.Warning, ask []guide.Question,
+	answers form.Answers) (err error) {
 	for _, q := range ask {
 		if q.Name == schema.To && w.Victims != nil {
 			fmt.Fprintln(p)
@@ -252,12 +256,12 @@ func promptWarningQuestions(s *cli.Session, p *terminal.Sheet, w *officer.Warnin
 }
 
 // promptsToRepeat returns the question whose answer caused err, or nil.
-func promptsToRepeat(questions []officer.Question, err error) []officer.Question {
-	var wrong *officer.Failure
+func promptsToRepeat(questions []guide.Question, err error) []guide.Question {
+	var wrong *fault.Failure
 	if !errors.As(err, &wrong) {
 		return nil
 	}
-	i := slices.IndexFunc(questions, func(q officer.Question) bool { return q.Name == wrong.Field })
+	i := slices.IndexFunc(questions, func(q guide.Question) bool { return q.Name == wrong.Field })
 	if i < 0 {
 		return nil
 	}
@@ -267,7 +271,7 @@ func promptsToRepeat(questions []officer.Question, err error) []officer.Question
 // promptAnswersToChange asks which answers the officer wants to change or add. The first menu has
 // the main questions and one entry for each topic of the others.
 func promptAnswersToChange(s *cli.Session, p *terminal.Sheet, w *officer.Warning,
-	answers officer.Answers) (list []officer.Question, err error) {
+	answers form.Answers) (list []guide.Question, err error) {
 	var names []string
 	for topics := []codebook.Key{""}; len(topics) > 0; topics = topics[1:] {
 		chosen, err := promptQuestion(s, p, newChangeAnswersMenu(w.Questions, topics[0]))
@@ -275,7 +279,7 @@ func promptAnswersToChange(s *cli.Session, p *terminal.Sheet, w *officer.Warning
 			return nil, err
 		}
 		for _, name := range chosen {
-			if slices.Contains(officer.WarningTopics, codebook.Key(name)) {
+			if slices.Contains(guide.WarningTopics, codebook.Key(name)) {
 				topics = append(topics, codebook.Key(name))
 			}
 		}
@@ -294,18 +298,18 @@ func promptAnswersToChange(s *cli.Session, p *terminal.Sheet, w *officer.Warning
 
 // newChangeAnswersMenu returns the menu from which the officer picks answers to change: the
 // questions of one topic, or for topic "" the main questions and the topics.
-func newChangeAnswersMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
-	menu := &officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
+func newChangeAnswersMenu(questions []guide.Question, topic codebook.Key) *guide.Question {
+	menu := &guide.Question{Label: "write.warn-change", Field: form.Field{Many: true}}
 	for _, x := range questions {
-		if officer.WarningFormSection(x.Name) == topic {
-			menu.Choices = append(menu.Choices, officer.Choice{Answer: x.Name, Text: x.Label})
+		if guide.WarningFormSection(x.Name) == topic {
+			menu.Choices = append(menu.Choices, form.Choice{Answer: x.Name, Text: x.Label})
 		}
 	}
-	for _, t := range officer.WarningTopics {
-		if topic == "" && slices.ContainsFunc(questions, func(x officer.Question) bool {
-			return officer.WarningFormSection(x.Name) == t
+	for _, t := range guide.WarningTopics {
+		if topic == "" && slices.ContainsFunc(questions, func(x guide.Question) bool {
+			return guide.WarningFormSection(x.Name) == t
 		}) {
-			menu.Choices = append(menu.Choices, officer.Choice{Answer: string(t), Text: t})
+			menu.Choices = append(menu.Choices, form.Choice{Answer: string(t), Text: t})
 		}
 	}
 	return menu
@@ -316,7 +320,7 @@ func newChangeAnswersMenu(questions []officer.Question, topic codebook.Key) *off
 func promptWarningSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet) (string, error) {
 	var ids, lines []string
 	for _, k := range []hotline.Kind{hotline.KindAlert, hotline.KindAssessment} {
-		list, err := s.Reader().Subjects(ctx, officer.FormOf(k))
+		list, err := s.Reader().Subjects(ctx, form.Of(k))
 		if err != nil {
 			return "", err
 		}
@@ -359,15 +363,15 @@ func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.Sig
 // partialWarningError returns the error for a warning that stopped midway. If anything may have
 // been sent, the exit code must not say that nothing was done.
 func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
-	f := *officer.Explain(cause)
+	f := *fault.Explain(cause)
 	isStopped := f.Case != "" // nothing is in doubt about what was sent
-	if isStopped || len(sent) == 0 && f.Effect != officer.Unknown {
+	if isStopped || len(sent) == 0 && f.Effect != fault.Unknown {
 		return &f
 	}
-	if f.Effect != officer.Refused {
+	if f.Effect != fault.Refused {
 		f.Next = "run the same hotline warn again: it signs only what is missing"
 	}
-	f.Effect = officer.Unknown
+	f.Effect = fault.Unknown
 	if len(sent) > 0 {
 		f.Text = fmt.Sprintf("case %s is open, but the warning is not complete: %s", w.Case.ID.Short(), f.Text)
 	}
@@ -379,7 +383,7 @@ func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningRevie
 	s.CompareClocksAfter(sent)
 	all := slices.Concat(w.Done, w.Steps)
 	var statements []map[string]any
-	var drafts []officer.WarningStep
+	var drafts []guide.WarningStep
 	for i, step := range all {
 		h := &step.Statement.Header
 		fields := map[string]any{}
@@ -419,7 +423,7 @@ func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningRevie
 	})
 }
 
-func writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
+func writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []guide.WarningStep) {
 	next := func(text, command string) {
 		cli.WriteWrappedText(p, text)
 		fmt.Fprintf(p, "    %s\n", codebook.Command(p.Book, command))

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -48,7 +48,7 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 			return fmt.Errorf("%s is whole, but without files: %w", args[0], err)
 		}
 		if stale := desk.StaleAnswer(ctx); stale != nil && stale.AsOf == 0 {
-			return officer.Refuse(hotline.CodeBehind, "keep it, and run hotline ready",
+			return fault.Refuse(hotline.CodeBehind, "keep it, and run hotline ready",
 				"%s is written, and hotlined recover can read it, but it is the log of a node that cannot sign (%s)",
 				args[0], view.OneLine(stale.Node))
 		}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,7 +29,7 @@ func newContactsSendCmd(a *cli.App) *cobra.Command {
 			"party sent before.\n\n" + replacementHelp,
 		Args: cobra.NoArgs,
 	}
-	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
+	to := cmd.Flags().StringSlice("to", []string{form.Everybody}, "addressees, or all")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 		points, err := card.OwnPoints(a.Home, s.Party())
 		if err != nil {

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -46,8 +47,8 @@ func newEnvelopeWriteCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&id, "id", "", "only this statement: its id, or at least 8 of its first digits")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		to := hotline.Party(strict.Party(args[0]))
-		if id = officer.PlainID(id); id != "" && officer.CheckID(id) != nil {
-			return officer.Wrong("id", "%q is no id", id)
+		if id = needs.PlainID(id); id != "" && needs.CheckID(id) != nil {
+			return fault.Wrong("id", "%q is no id", id)
 		}
 		list, err := s.Courier().WriteEnvelopes(ctx, to, id, args[1])
 		if err != nil {
@@ -75,7 +76,7 @@ func newEnvelopeReadCmd(a *cli.App) *cobra.Command {
 		tried := slices.DeleteFunc(slices.Clone(list),
 			func(o view.EnvelopeOutcome) bool { return o.Result == view.EnvelopeSkipped })
 		if len(tried) == 0 && err == nil {
-			err = officer.Refuse(hotline.CodeNotFound, "name the directory, mail or archive that holds them",
+			err = fault.Refuse(hotline.CodeNotFound, "name the directory, mail or archive that holds them",
 				"no envelope is in %s", strings.Join(args, ", "))
 		}
 		if len(list) == 0 {
@@ -128,7 +129,7 @@ func refusedEnvelopesError(list []view.EnvelopeOutcome) error {
 	if len(names) < len(list) {
 		next += "; the others are done"
 	}
-	return officer.Refuse(first.Code, next, "%d of %d not taken: %s", len(names), len(list),
+	return fault.Refuse(first.Code, next, "%d of %d not taken: %s", len(names), len(list),
 		view.Cut(strings.Join(names, ", "), 200))
 }
 

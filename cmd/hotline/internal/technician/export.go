@@ -18,6 +18,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -123,14 +125,14 @@ func writeExportWitnesses(s *cli.Session, w io.Writer, log *officer.VerifiedLog)
 // checkPair fails unless the value of --pair is or was another party of the convention.
 func checkPair(s *cli.Session, other hotline.Party) error {
 	if !other.Valid() {
-		return officer.Wrong("pair", "%q is no party code", other)
+		return fault.Wrong("pair", "%q is no party code", other)
 	}
 	if other == s.Party() {
 		return cli.NewUsageError("--pair: %s is your own party: name the other one", other)
 	}
 	if !slices.ContainsFunc(s.Documents.Conventions,
 		func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
-		return officer.Refuse(hotline.CodeNotFound, "hotline documents lists the parties",
+		return fault.Refuse(hotline.CodeNotFound, "hotline documents lists the parties",
 			"%s is no party of the convention", other)
 	}
 	return nil
@@ -195,10 +197,10 @@ func makeSiblingTempDir(dir string) (string, error) {
 // checkCopyIsCurrent fails if the backup or export in dir was made from stale answers. The copy is
 // kept, since it may be all that is left of a group.
 func checkCopyIsCurrent(ctx context.Context, dir string) error {
-	err := officer.CheckCurrent(ctx)
+	err := query.CheckCurrent(ctx)
 	if err == nil {
 		return nil
 	}
-	return officer.Refuse(hotline.CodeNotLeader, "fetch it again when hotline status shows a leader",
-		"%s is written, but is not current: %s", dir, officer.Explain(err).Text)
+	return fault.Refuse(hotline.CodeNotLeader, "fetch it again when hotline status shows a leader",
+		"%s is written, but is not current: %s", dir, fault.Explain(err).Text)
 }

@@ -18,6 +18,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/suspended"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -111,7 +114,7 @@ const SmallLadder = `  party = "XA"
 // file is checked. It returns the zero value on a machine without a profile.
 func loadDirectoryAndTerms(a *cli.App, seat string) (in ladder.Setting, err error) {
 	in = ladder.Setting{Now: a.NowMillis(), Seat: hotline.SeatsByName(seat), CheckOnly: true}
-	if _, err := os.Stat(filepath.Join(a.Home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(a.Home, profile.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
 	}
 	settings, docs, err := officer.Load(a.Home)
@@ -141,7 +144,7 @@ func LoadLadder(a *cli.App, path string, compileContext ladder.Setting) (*hotlin
 		err = fmt.Errorf("%d faults", len(faults))
 	}
 	if err != nil {
-		return nil, officer.Refuse(hotline.CodeLadder, "correct the ladder: hotline ladder --help shows its form",
+		return nil, fault.Refuse(hotline.CodeLadder, "correct the ladder: hotline ladder --help shows its form",
 			"%s: %v", path, err)
 	}
 	if l.From > compileContext.Now && !a.JSON {
@@ -222,7 +225,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		if *at != "" && in.Terms == nil {
-			return officer.Refuse(hotline.CodeNeed, "give the settings of an officer with --home",
+			return fault.Refuse(hotline.CodeNeed, "give the settings of an officer with --home",
 				"the terms are in the convention, and there are no settings here")
 		}
 		l, err := LoadLadder(a, args[0], in)
@@ -233,7 +236,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 			return printCalendar(a, l, *seat)
 		}
 		if *at != "" && l.From > max(in.Now, opened) {
-			return officer.Refuse(hotline.CodeLadder, "give a later --at, or run hotline ladder show without the file for the watches in force",
+			return fault.Refuse(hotline.CodeLadder, "give a later --at, or run hotline ladder show without the file for the watches in force",
 				"the file has no watches before %s", view.Clock(l.From))
 		}
 		return showLadder(a, l, in.Terms, *at, *watches)
@@ -255,7 +258,7 @@ func warnOfSuspended(ctx context.Context, s *cli.Session) {
 
 func printCalendar(a *cli.App, l *hotline.Ladder, seat string) error {
 	if len(l.Rotas) == 0 {
-		return officer.Refuse(hotline.CodeNotFound,
+		return fault.Refuse(hotline.CodeNotFound,
 			"add a [[rota]] to the ladder: hotline ladder --help shows its form",
 			"the ladder has no rota, and so no watches")
 	}
@@ -346,7 +349,7 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 		}
-		err = signing.SignAndSend(ctx, s, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
+		err = signing.SignAndSend(ctx, s, &compose.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
 			Precedence: hotline.Routine, Seats: seat, Body: l})
 		if err == nil && !mayAsk && !a.JSON { // for a script, a refusal stays one line
 			fmt.Fprint(a.Err, changes.String())

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -63,7 +63,7 @@ func checkCoversStay(before, after *hotline.Ladder, now hotline.Time) error {
 		for _, w := range old.Watches {
 			isDropped := next == nil || w.Until > after.Until
 			if w.Covered && (isDropped || slices.ContainsFunc(next.Between(w.From, w.Until), w.LosesCoverTo)) {
-				return officer.Refuse(officer.CodeStopped, "put that watch into the file, or drop it with hotline ladder submit FILE --yes",
+				return fault.Refuse(fault.CodeStopped, "put that watch into the file, or drop it with hotline ladder submit FILE --yes",
 					"the file undoes a cover in rota %s: %s from %s until %s", old.Name, strings.Join(w.Officers, " "),
 					view.Clock(w.From), view.Clock(w.Until))
 			}

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -140,5 +140,5 @@ func selectLines(peers []desk.PeerView, args []string, hint string) ([]desk.Peer
 	if i := slices.IndexFunc(peers, func(p desk.PeerView) bool { return string(p.Party) == strict.Party(args[0]) }); i >= 0 {
 		return peers[i : i+1], nil
 	}
-	return nil, officer.Refuse(hotline.CodeNotFound, hint, "there is no line to %q", args[0])
+	return nil, fault.Refuse(hotline.CodeNotFound, hint, "there is no line to %q", args[0])
 }

@@ -17,6 +17,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/announce"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -36,7 +39,7 @@ func newNetworksSendCmd(a *cli.App) *cobra.Command {
 			"networks; a longer list takes several.\n\n" + replacementHelp,
 		Args: cobra.MaximumNArgs(1),
 	}
-	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
+	to := cmd.Flags().StringSlice("to", []string{form.Everybody}, "addressees, or all")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		list, err := loadOurNetworks(s, args)
 		if err != nil {
@@ -53,16 +56,16 @@ func newNetworksSendCmd(a *cli.App) *cobra.Command {
 func loadOurNetworks(s *cli.Session, args []string) (list []netip.Prefix, err error) {
 	if len(args) > 0 {
 		if list, err = sensor.ReadNetworksOf(args[0], s.Party()); err != nil {
-			return nil, officer.Refuse(officer.CodeFile,
+			return nil, fault.Refuse(fault.CodeFile,
 				"correct the file: hotline networks send --help shows its form",
 				"%s: %v", args[0], err)
 		}
 		return list, nil
 	}
 	if len(s.Settings.Prefixes) == 0 {
-		return nil, officer.Refuse(officer.CodeFile,
+		return nil, fault.Refuse(fault.CodeFile,
 			"add them as prefixes, or name a file: hotline networks send --help",
-			"%s lists no networks of %s", officer.SettingsFile, s.Party())
+			"%s lists no networks of %s", profile.SettingsFile, s.Party())
 	}
 	return announce.OwnNetworks(s.Settings), nil
 }

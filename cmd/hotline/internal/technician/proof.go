@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -85,7 +86,7 @@ func fetchProof(ctx context.Context, s *cli.Session, id string, f *proofFile) (*
 			if advice != "" {
 				hint = "ask again later, or with --wait; " + advice
 			}
-			return nil, officer.Refuse(hotline.CodeBusy,
+			return nil, fault.Refuse(hotline.CodeBusy,
 				hint,
 				"entry %d is not under a cosigned checkpoint yet: the newest covers %d entries", v.Index, v.Cosigned)
 		}

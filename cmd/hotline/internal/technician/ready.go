@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/instrument"
 )
@@ -56,7 +57,7 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 				CheckAmendments(ctx, report, s, v.ConventionVersion)
 				return nil
 			})(cmd, args)
-			if err != nil && officer.Explain(err).Code == cli.OldAnswer {
+			if err != nil && fault.Explain(err).Code == cli.OldAnswer {
 				doubtReadiness(report, err)
 			} else if err != nil {
 				if report = reportForUnreachableGroup(a, err); report == nil {
@@ -73,7 +74,7 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 			if err != nil || report.Ready {
 				return err
 			}
-			return officer.Refuse("not-ready", "fix the first, then run hotline ready again",
+			return fault.Refuse("not-ready", "fix the first, then run hotline ready again",
 				"findings: %d", len(report.Findings))
 		},
 	}
@@ -83,7 +84,7 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 func doubtReadiness(report *ready.Report, oldAnswer error) {
 	if report.Ready {
 		report.Ready = false
-		report.Findings = append(report.Findings, ready.NoLeader.Finding(officer.Explain(oldAnswer).Text))
+		report.Findings = append(report.Findings, ready.NoLeader.Finding(fault.Explain(oldAnswer).Text))
 	}
 }
 
@@ -97,7 +98,7 @@ func reportNotChecked(a *cli.App, report *ready.Report, program *hotline.Officer
 	if err != nil {
 		return err
 	}
-	return officer.Refuse("not-ready", f.Fix, "nothing was checked")
+	return fault.Refuse("not-ready", f.Fix, "nothing was checked")
 }
 
 // CheckAmendments adds a finding unless the group is seen to have every version of the convention
@@ -170,10 +171,10 @@ func firstLostAmendment(ctx context.Context, s *cli.Session, inForce uint64) (*h
 // reportForUnreachableGroup turns a failure to reach the group into a readiness report with that
 // finding. It returns nil for local errors.
 func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
-	explained := officer.Explain(err)
+	explained := fault.Explain(err)
 	var f ready.Finding
 	switch {
-	case explained.Effect == officer.Unreachable:
+	case explained.Effect == fault.Unreachable:
 		f = ready.NotRunning.Finding("no node of the group answers this desk: " + explained.Text)
 	case explained.Code == string(hotline.CodeDenied):
 		f = ready.NoOfficer.Finding(explained.Text)
@@ -184,7 +185,7 @@ func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
 	report := new(ready.Report)
 	if settings, documents, err := officer.Load(a.Home); err == nil {
 		report.Party = hotline.Party(settings.Party)
-		if d := documents.Directory(report.Party); d != nil && explained.Effect == officer.Unreachable {
+		if d := documents.Directory(report.Party); d != nil && explained.Effect == fault.Unreachable {
 			f.Fix += adviceOnAddresses(d.Nodes)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -26,7 +27,7 @@ func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.S
 	for _, st := range list {
 		isRestricted := st.Header.From != s.Party() && !cmp.Or(st.Label(), hotline.TLPAmber).MayPassOn()
 		if isRestricted && !yes && !s.IsInteractive() {
-			return 0, officer.Refuse(officer.CodeStopped,
+			return 0, fault.Refuse(fault.CodeStopped,
 				"if "+string(st.Header.From)+" agrees to the disclosure, add --yes: see hotline show --help",
 				"%s wrote %s under %s, so nothing was written", st.Header.From, st.ID.Short(), st.Label())
 		}
@@ -40,8 +41,8 @@ func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.S
 		return label, nil
 	}
 	err = s.PromptForYes(p.Book.Text("terminal.disclose-confirm", "file", view.OneLine(path)) + " ")
-	if err != nil && officer.Explain(err).Code == string(officer.CodeStopped) {
-		err = officer.Refuse(officer.CodeStopped, "nothing was written", "not confirmed")
+	if err != nil && fault.Explain(err).Code == string(fault.CodeStopped) {
+		err = fault.Refuse(fault.CodeStopped, "nothing was written", "not confirmed")
 	}
 	return label, err
 }
@@ -56,7 +57,7 @@ func describeLabel(a *cli.App, author hotline.Party, label hotline.TLP) string {
 func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, path string, yes bool,
 	withhold *redactionFlags) error {
 	if len(v.Blind) != 32 {
-		return officer.Refuse(hotline.CodeUnreadable,
+		return fault.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",
 			"there is no sealed body to disclose: %s", view.OneLine(v.Unreadable))
 	}

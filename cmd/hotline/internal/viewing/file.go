@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -73,7 +73,7 @@ func fetchRetractedFiles(ctx context.Context, s *cli.Session, files []desk.FileV
 		failed = cmp.Or(failed, err)
 	}
 	if failed != nil {
-		fmt.Fprintf(s.Err, "hotline: a retraction may not be shown: %s\n", officer.Explain(failed).Text)
+		fmt.Fprintf(s.Err, "hotline: a retraction may not be shown: %s\n", fault.Explain(failed).Text)
 	}
 	return retracted
 }

@@ -11,7 +11,9 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 )
 
 // abuseOptions are the options of show that apply only to --format xarf.
@@ -19,12 +21,12 @@ type abuseOptions struct{ reporter, source string }
 
 // writeAbuseReports prints an XARF report for each source that a statement has observed.
 func writeAbuseReports(s *cli.Session, r *indicators.Report, o abuseOptions) error {
-	if err := officer.CheckShareableWithISP(r); err != nil {
+	if err := cases.CheckShareableWithISP(r); err != nil {
 		return err
 	}
 	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {
 		return cli.NewUsageError(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,
-			officer.SettingsFile)
+			profile.SettingsFile)
 	}
 	if err := filterRowsBySource(&r.Traffic, o.source); err != nil {
 		return err
@@ -57,7 +59,7 @@ func filterRowsBySource(t *hotline.Traffic, source string) error {
 	}
 	t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Source != addr.Unmap().String() })
 	if len(t.Rows) == 0 {
-		return officer.Refuse(hotline.CodeNotFound, "leave out --source to see all sources",
+		return fault.Refuse(hotline.CodeNotFound, "leave out --source to see all sources",
 			"no observation has the source %s", addr)
 	}
 	return nil

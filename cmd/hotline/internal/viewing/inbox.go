@@ -13,8 +13,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -29,7 +31,7 @@ type inboxFlags struct {
 func newInboxCmd(a *cli.App) *cobra.Command {
 	var limit, before uint64
 	var by inboxFlags
-	var filter *officer.Filter // nil matches every statement
+	var filter *group.Filter // nil matches every statement
 	cmd := &cobra.Command{
 		Use:   "inbox",
 		Short: "List statements: those that wait by urgency, then the newest",
@@ -53,9 +55,9 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		}
 		return err
 	}
-	needs := func([]string) officer.Needs {
+	needs := func([]string) needs.Needs {
 		first := before == 0 && !a.JSON
-		n := officer.Needs{Attention: first, Drafts: first}
+		n := needs.Needs{Attention: first, Drafts: first}
 		if first && !by.narrow() && !by.lineTests {
 			n.Inbox = limit
 		}
@@ -68,7 +70,7 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 }
 
 // printInbox prints a page of the statements that match filter. A nil filter matches all.
-func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *officer.Filter,
+func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *group.Filter,
 	limit, before uint64) error {
 	// The status arrives long before the inbox does. Read it first, so that we can request the
 	// statements of the officer's tasks while the inbox is still on its way.
@@ -78,7 +80,7 @@ func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *off
 		if status, err = s.Reader().StatusWithAllDuties(ctx); err != nil {
 			return err
 		}
-		s.Reader().Expect(ctx, officer.NeedsOfAgenda(status))
+		s.Reader().Expect(ctx, agenda.Needs(status))
 	}
 	result, err := fetchInbox(ctx, s, filter, limit, before)
 	if err != nil {
@@ -92,7 +94,7 @@ func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *off
 	p := s.NewPrinter(s.Out)
 	p.Now = s.Time()
 	writeWarningIfStale(ctx, p)
-	s.Reader().Expect(ctx, officer.NeedsOfFirstWords(result.Items))
+	s.Reader().Expect(ctx, agenda.NeedsOfFirstWords(result.Items))
 	var rows []view.InboxRow
 	switch {
 	case before != 0 || s.Self.IsReader():
@@ -150,7 +152,7 @@ func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sh
 }
 
 // fetchInbox returns a page of the statements that match filter. A nil filter matches all.
-func fetchInbox(ctx context.Context, s *cli.Session, filter *officer.Filter,
+func fetchInbox(ctx context.Context, s *cli.Session, filter *group.Filter,
 	limit, before uint64) (*desk.InboxView, error) {
 	if filter == nil {
 		return s.Connection().Inbox(ctx, limit, before)
@@ -174,8 +176,8 @@ func (c *inboxFlags) register(a *cli.App, cmd *cobra.Command) {
 func (c *inboxFlags) narrow() bool { return c.kinds != nil || c.party != "" || c.since != "" }
 
 // toFilter builds the inbox filter from the flags.
-func (c *inboxFlags) toFilter(now time.Time) (*officer.Filter, error) {
-	f := &officer.Filter{Party: hotline.Party(strict.Party(c.party)), LineTests: c.lineTests}
+func (c *inboxFlags) toFilter(now time.Time) (*group.Filter, error) {
+	f := &group.Filter{Party: hotline.Party(strict.Party(c.party)), LineTests: c.lineTests}
 	for _, name := range c.kinds {
 		k, ok := hotline.KindByName(strings.ToLower(strings.TrimSpace(name)))
 		if !ok {

@@ -12,6 +12,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -51,8 +54,8 @@ func newNoteCmd(a *cli.App) *cobra.Command {
 		}
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) officer.Needs {
-		return officer.Needs{Statements: args, Notes: args, NewestNotes: len(args) == 0}
+	needs := func(args []string) needs.Needs {
+		return needs.Needs{Statements: args, Notes: args, NewestNotes: len(args) == 0}
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if err := checkKeepsNotes(s); err != nil {
@@ -70,9 +73,9 @@ func newNoteCmd(a *cli.App) *cobra.Command {
 func checkKeepsNotes(s *cli.Session) error {
 	switch {
 	case !s.Directory().KeepsLog():
-		return officer.Say(hotline.CodeDenied, "", "notes-no-nodes")
+		return fault.Say(hotline.CodeDenied, "", "notes-no-nodes")
 	case !s.Profile().MayKeepNotes():
-		return officer.Refuse(hotline.CodeDenied, "ask an operator, releaser, liaison or authority",
+		return fault.Refuse(hotline.CodeDenied, "ask an operator, releaser, liaison or authority",
 			"the roles of %s do not read or write notes", s.Self.Name)
 	}
 	return nil
@@ -124,14 +127,14 @@ func noteCase(ctx context.Context, s *cli.Session, id string, o *noteOptions) er
 	return s.PrintJSONOrSheet(notebookJSON(&b), func(p *terminal.Sheet) { writeNotebooks(p, b) })
 }
 
-func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self string) (officer.NewNote, error) {
-	n := officer.NewNote{Case: b.Case, Status: status, Act: hotline.NoteWrites, Text: officer.Typed(o.text)}
+func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self string) (sign.NewNote, error) {
+	n := sign.NewNote{Case: b.Case, Status: status, Act: hotline.NoteWrites, Text: officer.Typed(o.text)}
 	switch {
 	case o.call:
 		n.Act = hotline.NoteCalls
 	case o.endCall && b.Call == nil && n.Text != "": // the answer is worth keeping, however late
 	case o.endCall && b.Call == nil:
-		return n, officer.Refuse(hotline.CodeNotOwed, "", "nobody is calling the duty director to case %s", b.Case)
+		return n, fault.Refuse(hotline.CodeNotOwed, "", "nobody is calling the duty director to case %s", b.Case)
 	case o.endCall:
 		n.Act, n.Call = hotline.NoteEndsCall, b.Call.Note
 	case strings.EqualFold(o.owner, "nobody"):
@@ -149,7 +152,7 @@ func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self stri
 func fetchNotebook(ctx context.Context, s *cli.Session, id string) *view.Notebook {
 	b, err := s.Reader().NotebookOf(ctx, id)
 	if err != nil {
-		fmt.Fprintf(s.Err, "hotline: the notes of the case may not be shown: %s\n", officer.Explain(err).Text)
+		fmt.Fprintf(s.Err, "hotline: the notes of the case may not be shown: %s\n", fault.Explain(err).Text)
 	}
 	if b.Empty() {
 		return nil

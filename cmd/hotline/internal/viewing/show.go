@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -58,7 +59,7 @@ func newShowCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&abuse.reporter, "reporter", "",
 		`with --format xarf: your team, as "CERT XA <abuse@cert.example>"; default: reporter in profile.toml`)
 	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
-	needs := func(args []string) officer.Needs { return officer.Needs{Cases: args, Notes: args, Origins: true} }
+	needs := func(args []string) needs.Needs { return needs.Needs{Cases: args, Notes: args, Origins: true} }
 	inLog := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if printed.file != "" {
 			return writeCaseReport(ctx, s, args[0], &printed)
@@ -120,7 +121,7 @@ func newShowCmd(a *cli.App) *cobra.Command {
 // warning and leaves the items unflagged.
 func markRetracted(ctx context.Context, s *cli.Session, items ...*desk.InboxItem) {
 	if err := s.Reader().MarkRetracted(ctx, items...); err != nil {
-		fmt.Fprintf(s.Err, "hotline: a retraction may not be shown: %s\n", officer.Explain(err).Text)
+		fmt.Fprintf(s.Err, "hotline: a retraction may not be shown: %s\n", fault.Explain(err).Text)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -23,7 +24,7 @@ func fetchAddresses(ctx context.Context, s *cli.Session, st *hotline.Statement) 
 	}
 	reports, err := s.Reader().CaseReports(ctx, *st.InCase())
 	if err != nil {
-		fmt.Fprintf(s.Err, "hotline: the addresses of the case are not shown: %s\n", officer.Explain(err).Text)
+		fmt.Fprintf(s.Err, "hotline: the addresses of the case are not shown: %s\n", fault.Explain(err).Text)
 	}
 	return indicators.Listings(reports)
 }

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -24,7 +24,7 @@ func fetchInquiryProgress(s *cli.Session, st *hotline.Statement) *view.Requests 
 	defer cancel()
 	r, err := s.Reader().InquiryRequestProgress(ctx, st)
 	if err != nil {
-		fmt.Fprintf(s.Err, "hotline: the state of the requests is not shown: %s\n", officer.Explain(err).Text)
+		fmt.Fprintf(s.Err, "hotline: the state of the requests is not shown: %s\n", fault.Explain(err).Text)
 		return nil
 	}
 	return r

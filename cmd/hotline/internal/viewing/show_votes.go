@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -21,7 +21,7 @@ func fetchVotes(ctx context.Context, s *cli.Session, st *hotline.Statement) *hot
 	}
 	_, _, _, votes, err := s.Reader().CountQuestion(ctx, st.ID.String())
 	if err != nil {
-		fmt.Fprintf(s.Err, "hotline: the positions were not counted: %s\n", officer.Explain(err).Text)
+		fmt.Fprintf(s.Err, "hotline: the positions were not counted: %s\n", fault.Explain(err).Text)
 	}
 	return votes
 }

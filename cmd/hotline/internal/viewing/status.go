@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -64,7 +64,7 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 		}
 		return cmp.Or(err, printed.check(cmd, false))
 	}
-	needs := func([]string) officer.Needs { return officer.Needs{Attention: true, Readiness: true, Drafts: !a.JSON} }
+	needs := func([]string) needs.Needs { return needs.Needs{Attention: true, Readiness: true, Drafts: !a.JSON} }
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, _ []string) error {
 		if telephoned != "" {
 			if _, err := s.Connection().Take(ctx, hotline.Party(telephoned), 0); err != nil {

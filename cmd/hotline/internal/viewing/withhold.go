@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // redactionFlags holds the flags that leave parts of a body out of a disclosure.
@@ -29,6 +29,6 @@ func (w *redactionFlags) parse(hasDiscloseFlag bool) (err error) {
 	case w.partNames != nil && !hasDiscloseFlag, w.despite && w.partNames == nil:
 		return cli.NewUsageError("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")
 	}
-	w.parts, err = officer.ParsePartsToWithhold(w.partNames)
+	w.parts, err = form.ParsePartsToWithhold(w.partNames)
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -40,7 +41,7 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	}
 	w.toRead <- status
 	if len(w.agenda.Unread) > 0 && !failed {
-		w.printLine("%s", view.OneLine(officer.Explain(w.agenda.Unread[0]).Error()))
+		w.printLine("%s", view.OneLine(fault.Explain(w.agenda.Unread[0]).Error()))
 	}
 	w.alarms = slices.DeleteFunc(slices.Clone(w.agenda.Alarms), hasKey)
 	if len(w.alarms) > 0 && (len(old) == 0 || old[0].Subject != w.alarms[0].Subject) {
@@ -129,7 +130,7 @@ func (s *Screen) listLines(width, room int) []string {
 	o.Agenda, o.Marked, o.MarkedCut = *s.agenda, s.marked, s.markedCut
 	p.WriteList(terminal.OpenItems(&o, &now).WithoutAlarms(hasKey), &now, s.CommandFor)
 	for _, err := range s.slow.Unread {
-		p.Line(view.OneLine(officer.Explain(err).Error()))
+		p.Line(view.OneLine(fault.Explain(err).Error()))
 	}
 	if out.Len() == 0 {
 		return nil

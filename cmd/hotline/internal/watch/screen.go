@@ -22,7 +22,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -64,7 +67,7 @@ type Screen struct {
 	panel  panel
 	chosen *selection
 	// the acknowledgement or detection that panelSign and panelUnlock will sign
-	pending    *officer.Message
+	pending    *compose.Message
 	unlocked   func(context.Context) // what the right passphrase leads to
 	unlocksFor string                // names that act, unless it is a signature
 	pass       []byte                // the passphrase typed so far
@@ -182,8 +185,8 @@ func (s *Screen) selectMostUrgent(ctx context.Context) {
 		// Another officer has acknowledged the selected statement first.
 		s.panel, s.pending = panelAlarm, nil
 		d := &s.chosen.duty
-		s.lastResult, _, _ = officer.Explain(s.Reader().NameWhoHasIt(ctx, d.Subject, d.Case,
-			officer.Say(hotline.CodeNotOwed, "", "acknowledged-already", "kind", s.chosen.st.Header.Kind,
+		s.lastResult, _, _ = fault.Explain(s.Reader().NameWhoHasIt(ctx, d.Subject, d.Case,
+			fault.Say(hotline.CodeNotOwed, "", "acknowledged-already", "kind", s.chosen.st.Header.Kind,
 				"id", d.Subject.Short()))).In(s.Book)
 	}
 	if s.panel != panelAlarm {
@@ -245,7 +248,7 @@ func (s *Screen) returnToAlarmPanel(ctx context.Context) {
 	s.selectMostUrgent(ctx)
 }
 
-func (s *Screen) showError(err error) { s.lastResult = officer.Explain(err).Error() }
+func (s *Screen) showError(err error) { s.lastResult = fault.Explain(err).Error() }
 
 // handleAlarmKey handles a key on the alarm panel.
 func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
@@ -265,8 +268,8 @@ func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
 		if s.chosen == nil || s.chosen.st == nil || !s.Profile().Adoptable(s.chosen.st) {
 			return
 		}
-		m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(),
-			officer.Answers{})
+		m, err := s.Composer().Fill(ctx, form.Of(hotline.KindDetection), s.chosen.st.ID.String(),
+			form.Answers{})
 		if err != nil {
 			s.showError(err)
 			return
@@ -294,7 +297,7 @@ func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
 }
 
 // showForSigning shows a message for the officer's signature.
-func (s *Screen) showForSigning(ctx context.Context, m *officer.Message) {
+func (s *Screen) showForSigning(ctx context.Context, m *compose.Message) {
 	a, err := s.PrepareMessages(ctx, m)
 	if err == nil {
 		err = s.reviewAct(ctx, a)
@@ -344,11 +347,11 @@ func (s *Screen) signAndSendPending(ctx context.Context) {
 	switch done, err := sign(ctx); {
 	case err == nil:
 		s.lastResult = done
-	case officer.Explain(err).Code == string(officer.CodeLocked):
+	case fault.Explain(err).Code == string(fault.CodeLocked):
 		s.panel, s.unlocked, s.unlocksFor = panelUnlock, s.signAndSendPending, ""
 		return
 	default:
-		s.lastResult = strings.TrimPrefix(done+" "+officer.Explain(err).Error(), " ")
+		s.lastResult = strings.TrimPrefix(done+" "+fault.Explain(err).Error(), " ")
 	}
 	s.panel, s.pending, s.review, s.draft = panelAlarm, nil, nil, nil
 	s.Refresh(ctx)

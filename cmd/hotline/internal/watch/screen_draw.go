@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -183,7 +183,7 @@ func (s *Screen) chosenLines(p *terminal.Sheet, width, room int) []string {
 func (s *Screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 	c := s.chosen
 	if c.st == nil {
-		return terminal.Wrap(officer.Explain(c.why).Error(), width)
+		return terminal.Wrap(fault.Explain(c.why).Error(), width)
 	}
 	lines := []string{strings.ToUpper(p.Kind(c.st.Header.Kind)) + "  " + p.Isolate(c.st.Label().String())}
 	// The sender's words are indented, so that they cannot be mistaken for this program's output.

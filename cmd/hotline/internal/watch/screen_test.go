@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
 )
@@ -200,7 +200,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 			d.Deadline = s.Time() + left
 			for _, width := range []int{40, 60, 79, 200} {
 				w := newWatch(s, l).NewScreen(os.Stdout)
-				w.open, w.pending = []desk.DutyView{d}, &officer.Message{Kind: hotline.KindAcknowledgement}
+				w.open, w.pending = []desk.DutyView{d}, &compose.Message{Kind: hotline.KindAcknowledgement}
 				w.chosen = &selection{duty: d, view: new(desk.ShowView), st: st,
 					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
 				for range 30 {

@@ -10,7 +10,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -100,7 +101,7 @@ type deed struct {
 
 // note adds an act for the desk's list, unless err says that it has not taken place.
 func (d *deed) note(peer hotline.Party, subject string, err error) {
-	if err == nil || officer.Explain(err).Code == string(hotline.CodeUnknown) {
+	if err == nil || fault.Explain(err).Code == string(hotline.CodeUnknown) {
 		d.done = append(d.done, Act{Kind: d.kind, At: d.at, Peer: peer, Subject: subject, Unsure: err != nil})
 	}
 }
@@ -135,7 +136,7 @@ func (d *deed) sayTelephoned(ctx context.Context) (*screen, error) {
 }
 
 func (d *deed) callDirector(ctx context.Context) (*screen, error) {
-	b, err := d.state.Signer().Note(ctx, officer.NewNote{Case: *d.in, Status: d.status, Act: hotline.NoteCalls})
+	b, err := d.state.Signer().Note(ctx, sign.NewNote{Case: *d.in, Status: d.status, Act: hotline.NoteCalls})
 	d.note(d.peer, d.subject.String(), err)
 	next := &screen{notice: say("notes.called"), call: []hotline.Party{d.state.Party()}}
 	if b != nil && b.Call != nil {

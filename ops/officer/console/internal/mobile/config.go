@@ -17,6 +17,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 )
 
 // config is the checked table [mobile] of an officer's settings.
@@ -41,13 +43,13 @@ func readConfig(s *officer.Session) (*config, error) {
 		err = errors.New("a party without nodes receives nothing while its officers are away: remove the table")
 	}
 	if err != nil {
-		return nil, officer.Refuse(officer.CodeFile, "correct the settings: hotline help profile shows their form",
-			"%s: mobile: %v", filepath.Join(s.Settings.Home, officer.SettingsFile), err)
+		return nil, fault.Refuse(fault.CodeFile, "correct the settings: hotline help profile shows their form",
+			"%s: mobile: %v", filepath.Join(s.Settings.Home, profile.SettingsFile), err)
 	}
 	return c, nil
 }
 
-func parseConfig(s *officer.Settings) (*config, error) {
+func parseConfig(s *profile.Settings) (*config, error) {
 	m := &s.Mobile
 	c := &config{certificate: strict.Path(s.Home, m.Certificate), key: strict.Path(s.Home, m.Key), release: m.Release}
 	if err := c.setAddress(strict.Bare(m.Address)); err != nil {

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/view"
 )
@@ -22,7 +22,7 @@ type statement struct {
 	*hotline.Statement
 	body  hotline.Body
 	label hotline.TLP
-	ack   *officer.Message // nil unless it waits for an acknowledgement
+	ack   *compose.Message // nil unless it waits for an acknowledgement
 	background
 }
 

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -164,7 +164,7 @@ func (w *rowWriter) addRows(ctx context.Context, p *page, x *screen) {
 }
 
 func describeFailure(f *view.Formatter, err error) []string {
-	failure := officer.Explain(err)
+	failure := fault.Explain(err)
 	text, next, detail := failure.In(f.Book)
 	if failure.Code == string(hotline.CodeUnknown) {
 		next = f.Text("mobile.outcome-unknown") // the desk's hint is about its own screens

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -19,7 +19,7 @@ import (
 const maxName = 40
 
 var errTooMany = sync.OnceValue(func() error {
-	return officer.Say(hotline.CodeTooLarge, "remove one first", "mobile-too-many", "most", maxPaired)
+	return fault.Say(hotline.CodeTooLarge, "remove one first", "mobile-too-many", "most", maxPaired)
 })
 
 // Pairing is a code that waits for a telephone.

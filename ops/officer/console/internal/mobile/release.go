@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
@@ -24,7 +25,7 @@ func (s *Site) AllowRelease(id string) error {
 	return s.telephones.update(func(l *List) error {
 		t := l.findPaired(id)
 		if t == nil || !s.offersRelease(new(s.desk.State())) {
-			return officer.Say(hotline.CodeNotFound, "", "no-view")
+			return fault.Say(hotline.CodeNotFound, "", "no-view")
 		}
 		t.Releases = true
 		return nil
@@ -65,7 +66,7 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 		drafts[0], err = c.state.Reader().Draft(ctx, t.Subject.String())
 	}
 	if err != nil {
-		if code := hotline.Code(officer.Explain(err).Code); code == hotline.CodeNotFound || code == hotline.CodeDuplicate {
+		if code := hotline.Code(fault.Explain(err).Code); code == hotline.CodeNotFound || code == hotline.CodeDuplicate {
 			return &screen{notice: say("mobile.draft-gone")}
 		}
 		return &screen{failure: err}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // routes lists all that the listener answers. Only /view and /act tell anything about the group,
@@ -144,7 +144,7 @@ func (s *Site) answer(f callFunc) http.Handler {
 			out = &reply{Refusal: c.book.Text(refused.text)}
 		} else if err != nil { // Only the holder of a passkey or of the code gets this far.
 			w.WriteHeader(http.StatusInternalServerError)
-			text, next, _ := officer.Explain(err).In(c.book)
+			text, next, _ := fault.Explain(err).In(c.book)
 			out = &reply{Refusal: text + ". " + next}
 		} else if out.Token != "" {
 			s.port.noteEntry(addressOf(r.RemoteAddr))

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
@@ -66,7 +66,7 @@ func say(k codebook.Key) sentence { return func(f *view.Formatter) string { retu
 // explain returns the cause of a failure, without its hint.
 func explain(err error) sentence {
 	return func(f *view.Formatter) string {
-		text, _, _ := officer.Explain(err).In(f.Book)
+		text, _, _ := fault.Explain(err).In(f.Book)
 		return text
 	}
 }
@@ -358,7 +358,7 @@ func caseOfAll(list []statement) *hotline.CaseID {
 }
 
 func isNotOwed(err error) bool {
-	return err != nil && officer.Explain(err).Code == string(hotline.CodeNotOwed)
+	return err != nil && fault.Explain(err).Code == string(hotline.CodeNotOwed)
 }
 
 // subjectsOf returns the statements that an alarm stands for: one, the parts of a correction, or

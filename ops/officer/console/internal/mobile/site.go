@@ -48,7 +48,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Site is the mobile desk of one officer under one convention.
@@ -149,7 +149,7 @@ func (s *Site) Resume(keep []string) error {
 		isKept := func(t Telephone) bool { return slices.Contains(keep, t.ID) }
 		if paired := l.Paired(); len(paired) > 0 && !slices.ContainsFunc(paired, isKept) {
 			// An officer who has overlooked the boxes must not go home with a removed telephone.
-			return officer.Say(hotline.CodeMalformed, "tick a telephone", "mobile-none-kept")
+			return fault.Say(hotline.CodeMalformed, "tick a telephone", "mobile-none-kept")
 		}
 		l.resume(keep, s.time())
 		return nil

@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -162,7 +162,7 @@ func newTelephoneFile(s *session.Session, host string) *telephoneFile {
 // errNotOurList means that the file was changed, or signed with another key or for another site.
 // It is made on first use, because its text loads the codebook, which would slow every command.
 var errNotOurList = sync.OnceValue(func() error {
-	return officer.Say(officer.CodeFile, "pair the telephones again", "mobile-list")
+	return fault.Say(fault.CodeFile, "pair the telephones again", "mobile-list")
 })
 
 // read returns the list. After an error that is empty. It takes no lock, because the file is
@@ -239,5 +239,5 @@ func (f *telephoneFile) restrict(change func(*List)) error {
 	if os.Remove(f.path) != nil {
 		return err
 	}
-	return officer.Say(officer.CodeKey, "pair the telephones again", "mobile-all-removed")
+	return fault.Say(fault.CodeKey, "pair the telephones again", "mobile-all-removed")
 }

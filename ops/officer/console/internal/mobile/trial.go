@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -26,7 +26,7 @@ func (s *Site) try(ctx context.Context, c *call) (*screen, error) {
 	if _, err := state.Connection().Status(ctx); err != nil {
 		return nil, err
 	}
-	if err := officer.CheckCurrent(ctx); err != nil {
+	if err := query.CheckCurrent(ctx); err != nil {
 		return nil, err
 	}
 	// The officer goes to bed on this answer, so the desk's last look at readiness is too old.

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // ChannelsField, followed by an officer's name, is the field of a refusal that asks for channels.
@@ -64,7 +64,7 @@ func (d *draft) cover(absent, by string, from, until hotline.Time) (found bool, 
 // does not record who is absent, so watches that are planned later could not allow for it.
 func pastTheEnd(r *rota.Rota, end hotline.Time) error {
 	zone, _ := rota.LoadZone(r.Zone)
-	return officer.SayWrong("until", "rota-past-end", "time", formatCell(end, zone))
+	return fault.SayWrong("until", "rota-past-end", "time", formatCell(end, zone))
 }
 
 // plan puts watches into a rota. If they would change a period in which one officer covers for
@@ -87,7 +87,7 @@ func (d *draft) plan(r *rota.Rota, watches []rota.Watch, a Answers) error {
 	}
 	if until != 0 && a.ReplaceCoversOf != d.old.Number {
 		zone, _ := rota.LoadZone(r.Zone)
-		return officer.SayWrong("covers", "rota-covers", "from", formatCell(from, zone), "until", formatCell(until, zone))
+		return fault.SayWrong("covers", "rota-covers", "from", formatCell(from, zone), "until", formatCell(until, zone))
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func (d *draft) finish(a Answers) (Change, error) {
 }
 
 func tooLarge() error {
-	return officer.SayWrong("", "rota-limit", "days", int(hotline.MaxRotaSpan/(24*time.Hour)),
+	return fault.SayWrong("", "rota-limit", "days", int(hotline.MaxRotaSpan/(24*time.Hour)),
 		"watches", hotline.MaxWatches, "officers", hotline.MaxTargets, "channels", hotline.MaxChannels)
 }
 
@@ -154,7 +154,7 @@ func (d *draft) removeLeavers(replacement string) error {
 		}
 	}
 	if needed && !slices.Contains(d.party.Eligible(), replacement) {
-		return officer.SayWrong("replacement", "rota-replacement", "officers", strings.Join(gone, ", "))
+		return fault.SayWrong("replacement", "rota-replacement", "officers", strings.Join(gone, ", "))
 	}
 	return nil
 }
@@ -170,7 +170,7 @@ func (d *draft) listChannels(answers map[string][]string) error {
 			channels = answers[name]
 		}
 		if channels == nil {
-			return officer.SayWrong(ChannelsField+name, "rota-channels", "officer", name)
+			return fault.SayWrong(ChannelsField+name, "rota-channels", "officer", name)
 		}
 		rota.AddContact(d.next.Ladder, name, channels)
 	}
@@ -187,7 +187,7 @@ func (d *draft) checkChangedWatches(differences []rota.Difference) error {
 			first := l.OnCall(l.Receiving[0].Targets, t)
 			if slices.Contains(l.Receiving[0].Targets, x.Rota) && len(among(first, liaisons)) == 0 {
 				zone, _ := rota.LoadZone(x.Zone)
-				return officer.SayWrong("", "rota-nobody", "officers", strings.Join(first, ", "),
+				return fault.SayWrong("", "rota-nobody", "officers", strings.Join(first, ", "),
 					"time", formatCell(t, zone))
 			}
 			if owing := l.OnCall(l.Owing[0].Targets, t); rota.Signers(d.party.Directory, owing, hotline.KindAssessment, 0) == nil {

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // firstRota is the name of a rota that the desk creates.
@@ -122,9 +122,9 @@ func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (l
 	from = max(from, p.Now)
 	switch {
 	case by == absent || !slices.Contains(p.Eligible(), by):
-		return nil, officer.SayWrong("by", "rota-stand-in")
+		return nil, fault.SayWrong("by", "rota-stand-in")
 	case until <= from:
-		return nil, officer.SayWrong("until", "rota-period")
+		return nil, fault.SayWrong("until", "rota-period")
 	}
 	for _, l := range p.Ladders {
 		c := Change{Ladder: Ladder{Seat: l.Seat}}
@@ -160,7 +160,7 @@ func (p *Party) nothingToCover(absent string, until hotline.Time) error {
 			}
 		}
 	}
-	return officer.SayWrong("absent", "rota-no-watch", "officer", absent)
+	return fault.SayWrong("absent", "rota-no-watch", "officer", absent)
 }
 
 // Succeed gives the watches and rungs of the officers who have left to the replacement, and changes
@@ -175,7 +175,7 @@ func (p *Party) Succeed(l Ladder, a Answers) ([]Change, error) {
 // gets its first, in the given zone, in place of the targets of its first receiving rung.
 func (p *Party) Plan(l Ladder, name string, zone *time.Location, watches []rota.Watch, a Answers) ([]Change, error) {
 	if len(watches) == 0 || watches[len(watches)-1].Until <= p.Now {
-		return nil, officer.SayWrong("from", "rota-period")
+		return nil, fault.SayWrong("from", "rota-period")
 	}
 	until := watches[len(watches)-1].Until
 	d := p.newDraft(l, until)

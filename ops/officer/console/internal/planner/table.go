@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // maxRows limits a table. It allows a row for each of two officers in every watch.
@@ -90,7 +90,7 @@ func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]r
 	}
 	// This comes before any question, whose answer could not make the row readable.
 	if i := slices.IndexFunc(rows, func(r row) bool { return !r.hasWords() }); i >= 0 {
-		return nil, officer.SayWrong("table", "rota-row-officer", "row", rows[i].number)
+		return nil, fault.SayWrong("table", "rota-row-officer", "row", rows[i].number)
 	}
 	rows, err = t.startFirst(rows, zone, a)
 	if err != nil {
@@ -116,7 +116,7 @@ func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]r
 		switch {
 		case err == nil && w.Until <= p.Now: // It may name an officer who has left since.
 		case len(r.unknown) > 0:
-			return nil, officer.SayWrong("table", "rota-row-word", "row", r.number, "value", r.unknown[0])
+			return nil, fault.SayWrong("table", "rota-row-word", "row", r.number, "value", r.unknown[0])
 		case err != nil:
 			return nil, err
 		case len(shifts) == maxRows:
@@ -131,12 +131,12 @@ func (p *Party) ReadTable(text string, zone *time.Location, a TableAnswers) ([]r
 		return nil, err
 	}
 	if shifts == nil {
-		return nil, officer.SayWrong("table", "rota-no-rows")
+		return nil, fault.SayWrong("table", "rota-no-rows")
 	}
 	return rota.Overlay(shifts), nil
 }
 
-func unreadLayout() error { return officer.SayWrong("table", "rota-layout") }
+func unreadLayout() error { return fault.SayWrong("table", "rota-layout") }
 
 type datedRow struct {
 	number int
@@ -155,12 +155,12 @@ func (p *Party) checkYears(rows []datedRow) error {
 		beginsAYearEarly := before.From+far < p.Now && year < length && length <= year+month
 		switch {
 		case beginsAYearEarly:
-			return officer.SayWrong("table", "rota-row-year", "row", before.number)
+			return fault.SayWrong("table", "rota-row-year", "row", before.number)
 		case after.From-before.Until < far:
 		case before.Until <= p.Now:
-			return officer.SayWrong("table", "rota-row-year", "row", before.number)
+			return fault.SayWrong("table", "rota-row-year", "row", before.number)
 		case after.Until > p.Now+hotline.Time(hotline.MaxRotaSpan.Milliseconds()):
-			return officer.SayWrong("table", "rota-row-year", "row", after.number)
+			return fault.SayWrong("table", "rota-row-year", "row", after.number)
 		}
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // table is a pasted text, cut into rows and cells.
@@ -252,7 +252,7 @@ func (t *table) chosenRows(keys []string) (rows []row, err error) {
 	choices := t.choices()
 	leftOut := slices.DeleteFunc(slices.Clone(choices), func(c Column) bool { return slices.Contains(keys, c.Key()) })
 	if choices != nil && (len(keys) == 0 || len(choices)-len(leftOut) != len(keys)) {
-		return nil, officer.SayWrong("column", "rota-columns")
+		return nil, fault.SayWrong("column", "rota-columns")
 	}
 	for _, r := range t.body {
 		cells := slices.Clone(r.cells)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // This file settles what one row cannot: which of its times is the beginning, and whether it stands
@@ -87,7 +87,7 @@ func (t *table) startFirst(rows []row, zone *time.Location, a TableAnswers) ([]r
 	case a.Times == EndFirst:
 		return swapped, nil
 	}
-	return nil, officer.SayWrong("times", "rota-times")
+	return nil, fault.SayWrong("times", "rota-times")
 }
 
 func (r row) withTimesSwapped() row {
@@ -151,7 +151,7 @@ func turnsOfRows(rows []row, read func(row) (rota.Watch, error), zone *time.Loca
 	case a.Length == UntilNext:
 		return starts, nil
 	}
-	return nil, officer.SayWrong("length", "rota-length")
+	return nil, fault.SayWrong("length", "rota-length")
 }
 
 // endOfTurn returns the first of the sorted starts after from, or else the same time a week later.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Promise: tables as spreadsheets save them give the same rota.
@@ -70,10 +70,10 @@ func TestUnclearRowsAreRefused(t *testing.T) {
 		{"from (+03:00),until,officers", "table", "zone", "+03:00"},
 		{"All times in Asia/Tokyo\nfrom,until,officers", "table", "zone", "Asia/Tokyo"},
 	} {
-		want := officer.SayWrong(c.field, "rota-row-"+c.cause, "row", 3, "value", c.value, "zone", zurich,
+		want := fault.SayWrong(c.field, "rota-row-"+c.cause, "row", 3, "value", c.value, "zone", zurich,
 			"time", "2027-10-31T02:30+02:00")
 		_, err := newParty().ReadTable("Rota\n\n"+c.row, zurich, TableAnswers{})
-		if err == nil || err.Error() != want.Error() || officer.Explain(err).Field != c.field {
+		if err == nil || err.Error() != want.Error() || fault.Explain(err).Field != c.field {
 			t.Errorf("%s: got %v, want %v", c.row, err, want)
 		}
 	}
@@ -104,7 +104,7 @@ func TestWrongYearIsNamed(t *testing.T) {
 	const earlyStart = "2026-04-02 08:00 2027-04-03 08:00 XA-L2\n"
 	for text, row := range map[string]int{good + early: 2, early + good: 1, good + late: 2, earlyStart + good: 1} {
 		_, err := newParty().ReadTable(text, zurich, TableAnswers{})
-		if want := officer.SayWrong("table", "rota-row-year", "row", row); err == nil || err.Error() != want.Error() {
+		if want := fault.SayWrong("table", "rota-row-year", "row", row); err == nil || err.Error() != want.Error() {
 			t.Errorf("%q: got %v, want %v", text, err, want)
 		}
 	}
@@ -131,7 +131,7 @@ func asksFor(err error) string {
 	if err == nil {
 		return ""
 	}
-	return officer.Explain(err).Field
+	return fault.Explain(err).Field
 }
 
 // Promise: no officer of a second column is put on call unless a person chooses that column.

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // These patterns recognize values by their form, so the language of the headings and the order of
@@ -99,10 +99,10 @@ func (r row) hasValues() bool { return r.isDated() || r.times() > 0 || r.hasWord
 // dayWatch reads a row that has a day and no times.
 func (r row) dayWatch(zone *time.Location, a TableAnswers) (rota.Watch, error) {
 	if len(r.dates) != 1 {
-		return rota.Watch{}, officer.SayWrong("table", "rota-row-form", "row", r.number)
+		return rota.Watch{}, fault.SayWrong("table", "rota-row-form", "row", r.number)
 	}
 	if _, err := time.Parse("15:04", a.Handover); err != nil {
-		return rota.Watch{}, officer.SayWrong("handover", "rota-handover")
+		return rota.Watch{}, fault.SayWrong("handover", "rota-handover")
 	}
 	r.clocks = []string{a.Handover, a.Handover}
 	return r.watch(zone, a)
@@ -112,7 +112,7 @@ func (r row) dayWatch(zone *time.Location, a TableAnswers) (rota.Watch, error) {
 func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error) {
 	oneDate := len(r.dates) == 1 && len(r.clocks) == 2
 	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate {
-		return w, officer.SayWrong("table", "rota-row-form", "row", r.number)
+		return w, fault.SayWrong("table", "rota-row-form", "row", r.number)
 	}
 	walls := make([]time.Time, len(r.clocks))
 	for i, clock := range r.clocks {
@@ -132,7 +132,7 @@ func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error
 	for i, clock := range r.clocks {
 		first, last, exists := rota.Resolve(walls[i], zone)
 		if !exists || first != last {
-			return w, officer.SayWrong("table", "rota-row-clocks", "row", r.number, "value", clock,
+			return w, fault.SayWrong("table", "rota-row-clocks", "row", r.number, "value", clock,
 				"time", formatCell(first, zone))
 		}
 		ends = append(ends, first)
@@ -148,7 +148,7 @@ func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error
 		slices.Reverse(ends)
 	}
 	if ends[1] <= ends[0] {
-		return w, officer.SayWrong("table", "rota-row-backwards", "row", r.number)
+		return w, fault.SayWrong("table", "rota-row-backwards", "row", r.number)
 	}
 	return rota.Watch{From: ends[0], Until: ends[1], Officers: rota.Names(r.officers)}, nil
 }
@@ -176,7 +176,7 @@ func (r row) wallTime(date, clock string, order DateOrder) (time.Time, error) {
 	case !byDay.IsZero() && (byMonth.IsZero() || byMonth.Equal(byDay) || strings.Contains(date, ".")):
 		day = byDay
 	case !cmp.Or(byDay, parse("2-1-06"), parse("1-2-06")).IsZero():
-		return day, officer.SayWrong("order", "rota-row-order", "row", r.number, "value", date)
+		return day, fault.SayWrong("order", "rota-row-order", "row", r.number, "value", date)
 	default:
 		day = byMonth
 	}
@@ -195,5 +195,5 @@ func (r row) wallTime(date, clock string, order DateOrder) (time.Time, error) {
 }
 
 func (r row) noTime(value string) error {
-	return officer.SayWrong("table", "rota-row-time", "row", r.number, "value", value)
+	return fault.SayWrong("table", "rota-row-time", "row", r.number, "value", value)
 }

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // zoneCandidate matches a word that may name a zone, with any bracket before it: Europe/Zurich,
@@ -21,7 +21,7 @@ func (t *table) checkZones(ours *time.Location, now hotline.Time) error {
 		for _, m := range zoneCandidate().FindAllStringSubmatch(strings.Join(r.cells, ","), -1) {
 			word, inBrackets := m[2]+m[4], m[1]+m[3] != ""
 			if isOtherZone(word, inBrackets, ours, now) {
-				return officer.SayWrong("table", "rota-row-zone", "row", r.number, "value", word, "zone", ours)
+				return fault.SayWrong("table", "rota-row-zone", "row", r.number, "value", word, "zone", ours)
 			}
 		}
 	}

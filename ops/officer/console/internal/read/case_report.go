@@ -9,10 +9,11 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -94,15 +95,15 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 					string(change), Label: label, Current: n == chosen})
 		}
 	}
-	asked := officer.Answers{schema.Language: {string(r.Language())}}
+	asked := form.Answers{schema.Language: {string(r.Language())}}
 	if change == unsent.Correct {
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
 	}
-	g, err := i.GuideTo(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
+	g, err := i.GuideTo(r.Context(), form.Of(kind), about.ID.String(), asked)
 	if err != nil {
 		return nil, err
 	}
-	var stored officer.Answers
+	var stored form.Answers
 	if u := r.Site.Unsent.FindSavedVersion(&unsent.Form{Instrument: i.Name, Kind: kind.String(),
 		About: about.ID.String(), Change: change}); u != nil {
 		stored, f.Text = u.Answers, u.TypedText()
@@ -151,7 +152,7 @@ func wrongOnTrail(c *view.Case) (values []string) {
 
 // addCorrection adds the questions of the button Correct. What the victim of a trail has taken back
 // is ticked.
-func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored officer.Answers, c *view.Case) {
+func (f *reportForm) addCorrection(r *web.Request, g *guide.Guide, stored form.Answers, c *view.Case) {
 	f.Title = r.Translate("seen-correct-title")
 	for _, q := range g.Questions {
 		if q.Name == schema.Observation {
@@ -178,7 +179,7 @@ func (f *reportForm) addCorrection(r *web.Request, g *officer.Guide, stored offi
 
 // newCarriedOverField offers the sentences that a report would repeat from the last one, so that
 // none is sent unseen. A final report repeats advice only if the officer chooses it.
-func newCarriedOverField(r *web.Request, kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
+func newCarriedOverField(r *web.Request, kind hotline.Kind, q guide.Question, stored form.Answers) shortField {
 	chosen, answered := stored[q.Name]
 	if !answered && (kind != hotline.KindFinal || q.Name != schema.Advice) {
 		chosen = q.Usual
@@ -191,7 +192,7 @@ func newCarriedOverField(r *web.Request, kind hotline.Kind, q officer.Question, 
 	return f
 }
 
-func newShortFormField(r *web.Request, q *officer.Question, chosen ...string) shortField {
+func newShortFormField(r *web.Request, q *guide.Question, chosen ...string) shortField {
 	f := shortField{Name: q.Name, Label: r.Text(q.Label), Sole: web.SoleReleaser(q)}
 	for _, c := range q.Choices {
 		x := web.Option{Value: c.Answer, Text: c.Answer, Chosen: slices.Contains(chosen, c.Answer)}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -25,7 +25,7 @@ var casesTemplate = web.NewTemplate[*caseList]("cases")
 // caseList is one page of the list of cases.
 type caseList struct {
 	Cases        []caseLine
-	Filter       officer.CaseFilter
+	Filter       cases.CaseFilter
 	Show         string // the chosen tab: "", open or ended
 	Tabs         []web.Tab
 	Parties      []hotline.Party
@@ -42,7 +42,7 @@ type caseList struct {
 func casesView(r *web.Request) (*web.Response, error) {
 	l := &caseList{Show: r.FormValue("show"),
 		Statuses: []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}}
-	l.Filter = officer.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended",
+	l.Filter = cases.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended",
 		Party: hotline.Party(r.FormValue("party")), Status: hotline.StatusByName(r.FormValue("status"))}
 	skip := r.PaginationOffset()
 	for _, i := range r.Sessions() {

@@ -13,9 +13,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/courier"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -54,7 +57,7 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 // nameOfFile names the download of a statement's or a draft's file. A list of sources has the time
 // of its newest traffic, as on its button, so that a corrected old list does not look like the
 // newest. Other files keep their names, from which tools may take their type.
-func nameOfFile(ctx context.Context, i *session.Session, saved *officer.SavedFile) (string, error) {
+func nameOfFile(ctx context.Context, i *session.Session, saved *courier.SavedFile) (string, error) {
 	name := filepath.Base(saved.Path)
 	if saved.Name != sources.FileName {
 		return name, nil
@@ -88,7 +91,7 @@ var exportSuffixes = map[string]string{indicators.MISP: ".misp.json", indicators
 func downloadExport(r *web.Request, i *session.Session) (*web.Response, error) {
 	format := r.PathValue("format")
 	if exportSuffixes[format] == "" {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	v, st, err := i.Connection().Find(r.Context(), r.PathValue("id"))
 	if err != nil {
@@ -118,7 +121,7 @@ func exportRound(ctx context.Context, i *session.Session, st *hotline.Statement)
 	}
 	n := slices.IndexFunc(reports, func(r indicators.Report) bool { return r.ID == st.ID.String() })
 	if n < 0 {
-		return "", nil, officer.Say(hotline.CodeUnreadable, "", "no-addresses")
+		return "", nil, fault.Say(hotline.CodeUnreadable, "", "no-addresses")
 	}
 	data, err := indicators.Write(indicators.CSV, &reports[n])
 	return web.AttachmentName(&st.Header, st.Header.Issued, reports[n].TLP, "hotline-"+st.ID.Short()+".csv"), data, err
@@ -133,12 +136,12 @@ func exportStatement(i *session.Session, ctx context.Context, v *desk.ShowView, 
 	case format != indicators.XARF:
 		return indicators.Write(format, report)
 	}
-	if err := officer.CheckShareableWithISP(report); err != nil {
+	if err := cases.CheckShareableWithISP(report); err != nil {
 		return nil, err
 	}
 	if report.Reporter = i.Settings.Reporter; report.Reporter == "" {
-		f := officer.Explain(officer.Say(officer.CodeFile, "", "no-reporter"))
-		f.Text += ` (set reporter = "TEAM <MAIL ADDRESS>" in ` + officer.SettingsFile + ", then restart the console)"
+		f := fault.Explain(fault.Say(fault.CodeFile, "", "no-reporter"))
+		f.Text += ` (set reporter = "TEAM <MAIL ADDRESS>" in ` + profile.SettingsFile + ", then restart the console)"
 		return nil, f
 	}
 	return indicators.Write(indicators.XARF, report)

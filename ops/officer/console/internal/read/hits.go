@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor/hitrules"
 )
@@ -225,8 +226,8 @@ func dismissHits(r *web.Request) (*web.Response, error) {
 	dismissed, err := i.Connection().DismissHits(r.Context(), keys)
 	i.NoteSigning()
 	if err != nil && len(dismissed) > 0 {
-		cause := officer.Explain(err)
-		return nil, officer.Say(hotline.Code(cause.Code), cause.Next, "some-dismissed",
+		cause := fault.Explain(err)
+		return nil, fault.Say(hotline.Code(cause.Code), cause.Next, "some-dismissed",
 			"count", len(dismissed), "total", len(hits))
 	}
 	if err == nil && len(grown) > 0 {

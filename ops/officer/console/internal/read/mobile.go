@@ -6,17 +6,17 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 )
 
 var mobileTemplate = web.NewTemplate[*mobilePage]("mobile")
 
 // mobilePage lists the officer's telephones under each convention.
 type mobilePage struct {
-	Failure *officer.Failure // of the officer's last request, or nil
+	Failure *fault.Failure // of the officer's last request, or nil
 	Sites   []*mobileSite
 }
 
@@ -42,7 +42,7 @@ func (s *mobileSite) Passphrase(id string) *web.Passphrase {
 func mobileView(r *web.Request) (*web.Response, error) { return renderMobile(r, nil), nil }
 
 // renderMobile takes why the officer's last request failed, or nil.
-func renderMobile(r *web.Request, failure *officer.Failure) *web.Response {
+func renderMobile(r *web.Request, failure *fault.Failure) *web.Response {
 	p := &mobilePage{Failure: failure}
 	for _, status := range r.MobileStatuses() {
 		site := &mobileSite{MobileStatus: status, Language: r.Language()}
@@ -62,7 +62,7 @@ func renderMobile(r *web.Request, failure *officer.Failure) *web.Response {
 func handleMobile(r *web.Request, i *session.Session) (*web.Response, error) {
 	site, do := r.Site.Mobile[i.Name], r.PostFormValue("do")
 	if site == nil {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	var err error
 	if do == "pair" || do == "resume" || do == "allow-release" {
@@ -86,10 +86,10 @@ func handleMobile(r *web.Request, i *session.Session) (*web.Response, error) {
 	case do == "stop":
 		err = site.Stop()
 	default:
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	if err != nil {
-		return renderMobile(r, officer.Explain(err)), nil
+		return renderMobile(r, fault.Explain(err)), nil
 	}
 	return web.Redirect("/mobile"), nil
 }

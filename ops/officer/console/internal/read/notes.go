@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -117,7 +119,7 @@ type heldNote struct {
 	Label                 string // of the button
 	Back                  string
 	Passphrase            *web.Passphrase // nil if the desk is unlocked
-	Failure               *officer.Failure
+	Failure               *fault.Failure
 }
 
 // noteActs holds, by the value of a form's "do", the act and the label of its button.
@@ -157,7 +159,7 @@ func handleNote(r *web.Request, i *session.Session) (*web.Response, error) {
 	if last := i.LastNote.Swap(&sum); last == nil || *last != sum {
 		if _, err := i.Signer().Note(r.Context(), n); err != nil {
 			i.LastNote.CompareAndSwap(&sum, nil)
-			return renderHeldNote(r, i, &n, officer.Explain(err)), nil
+			return renderHeldNote(r, i, &n, fault.Explain(err)), nil
 		}
 	}
 	i.ForgetNotes()
@@ -165,21 +167,21 @@ func handleNote(r *web.Request, i *session.Session) (*web.Response, error) {
 	return web.Redirect(i.CaseURL(n.Case) + "#notes"), nil
 }
 
-func postedNote(r *web.Request) (n officer.NewNote, err error) {
-	n = officer.NewNote{Act: noteActs[r.PostFormValue("do")].act, Owner: r.PostFormValue("owner"),
+func postedNote(r *web.Request) (n sign.NewNote, err error) {
+	n = sign.NewNote{Act: noteActs[r.PostFormValue("do")].act, Owner: r.PostFormValue("owner"),
 		Status: hotline.StatusByName(r.PostFormValue("status")), Text: officer.Typed(r.PostFormValue("note"))}
 	if n.Case, err = r.CaseFromURL(); err == nil && n.Act == hotline.NoteEndsCall {
 		n.Call, err = strict.ID(r.PostFormValue("call"))
 	}
 	if err != nil || n.Act == 0 {
-		return n, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return n, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	return n, nil
 }
 
 // renderHeldNote shows a note on a page of its own, so that its text survives even if our group is
 // unreachable.
-func renderHeldNote(r *web.Request, i *session.Session, n *officer.NewNote, failure *officer.Failure) *web.Response {
+func renderHeldNote(r *web.Request, i *session.Session, n *sign.NewNote, failure *fault.Failure) *web.Response {
 	h := &heldNote{Form: newNoteForm(i, n.Case, n.Status), Do: r.PostFormValue("do"), Owner: n.Owner,
 		Call: r.PostFormValue("call"), Text: r.PostFormValue("note"), Back: i.CaseURL(n.Case),
 		Passphrase: r.NewPassphrase(i), Failure: failure}

@@ -7,9 +7,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -37,12 +37,12 @@ type nowPage struct {
 	MoreHits    uint64
 
 	// These say what the lists may lack.
-	More          uint64             // duties that the groups did not list
-	UnreadCases   int                // in which more attacks may go on
-	OlderBusiness []string           // says whose older business was not read
-	MarkedCut     bool               // the search for marked cases ended early
-	Unread        []*officer.Failure // why something is missing
-	Unknown       bool               // some group has not answered since the console started or woke
+	More          uint64           // duties that the groups did not list
+	UnreadCases   int              // in which more attacks may go on
+	OlderBusiness []string         // says whose older business was not read
+	MarkedCut     bool             // the search for marked cases ended early
+	Unread        []*fault.Failure // why something is missing
+	Unknown       bool             // some group has not answered since the console started or woke
 
 	IsCalm       bool
 	forColleague bool
@@ -114,7 +114,7 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	n.MarkedCut = n.MarkedCut || l.MarkedCut
 	n.OlderBusiness = append(n.OlderBusiness, l.SayOlderBusiness(r.Formatter())...)
 	for _, err := range l.Unread {
-		n.Unread = append(n.Unread, officer.Explain(err))
+		n.Unread = append(n.Unread, fault.Explain(err))
 	}
 	board, layout := situation.New(l), newSituationLayout(r, i, l)
 	for _, s := range board.Situations {

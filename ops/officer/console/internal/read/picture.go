@@ -5,9 +5,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/picture"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -29,7 +30,7 @@ type conventionIncidentCounts struct {
 	Rows       []incidentCountRow // a row for each party, and a last row with the sum
 	Share      bool               // this officer can send our counts
 	IsBarred   bool               // our party is a member that gets no counts
-	Failure    *officer.Failure   // why the counts are unavailable; nil if Rows holds them
+	Failure    *fault.Failure     // why the counts are unavailable; nil if Rows holds them
 }
 
 // incidentCountRow holds the counts of one party.
@@ -43,7 +44,7 @@ type incidentCountRow struct {
 // weeklyCountsView shows how many incidents each party reported for a week.
 func weeklyCountsView(r *web.Request) (*web.Response, error) {
 	now := r.Now()
-	week, err := officer.WeekOf(r.FormValue("week"), now)
+	week, err := picture.WeekOf(r.FormValue("week"), now)
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +61,7 @@ func weeklyCountsView(r *web.Request) (*web.Response, error) {
 		shared := conventionIncidentCounts{Instrument: i.Name, Share: i.Profile().MayShare(),
 			IsBarred: !i.Profile().Exchanges(hotline.KindPicture, hotline.Actual)}
 		if list, err := fetchWeeklyIncidentCounts(i, r.Context(), week); err != nil {
-			shared.Failure = officer.Explain(err)
+			shared.Failure = fault.Explain(err)
 		} else {
 			shared.Rows = incidentCountRows(r.Formatter(), list)
 		}

@@ -10,9 +10,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
@@ -22,7 +22,7 @@ import (
 func printCase(r *web.Request, i *session.Session) (*web.Response, error) {
 	in, err := r.CaseFromURL()
 	if err != nil {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	made, err := i.Reader().CaseReport(r.Context(), in, r.FormValue("notes") == "yes")
 	if err != nil {
@@ -56,7 +56,7 @@ func pageToPrint(r *web.Request, made *view.Report) (*web.Response, error) {
 	if asked := r.FormValue("up-to"); asked != "" {
 		n := slices.IndexFunc(report.Ceilings, func(label hotline.TLP) bool { return label.String() == asked })
 		if n < 0 || made.Since == 0 {
-			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+			return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 		}
 		ceiling = report.Ceilings[n]
 	}

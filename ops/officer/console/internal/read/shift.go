@@ -14,9 +14,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -37,7 +40,7 @@ type shift struct {
 	Instrument    string
 	Posts         []desk.PostView
 	Handovers     signedHandovers
-	Successors    []officer.Choice
+	Successors    []form.Choice
 	Attacks       situationList
 	UnreadCases   int // in which more attacks may go on
 	Withdrawn     withdrawn.List
@@ -48,9 +51,9 @@ type shift struct {
 	OlderBusiness []string // says whose older business was not read
 	Drafts        []shiftDraft
 	Hits          uint64
-	Pressing      []pressingItem   // the items that no other part tells
-	Omitted       int              // open cases and conversations beyond the limits
-	Failure       *officer.Failure // why the lists may be incomplete, or nil
+	Pressing      []pressingItem // the items that no other part tells
+	Omitted       int            // open cases and conversations beyond the limits
+	Failure       *fault.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and business as text, proposed for the handover
 	Summary string
 	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
@@ -141,7 +144,7 @@ func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatu
 	if p.Business, p.OlderBusiness, err = i.Reader().Business(r.Context(), p.Status); err != nil {
 		return err
 	}
-	return officer.CheckCurrent(r.Context())
+	return query.CheckCurrent(r.Context())
 }
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
@@ -175,13 +178,13 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	isProven := l.IsComplete() && !r.MayBeOutdated()
 	s.isEmpty = isProven && len(l.Without(isNotHandedOver).Items) == 0
 	if err := cmp.Or(append([]error{p.Lost}, l.Unread...)...); err != nil {
-		s.Failure = officer.Explain(err)
+		s.Failure = fault.Explain(err)
 	}
 	return s
 }
 
 func readWithdrawn(r *web.Request, i *session.Session, open *view.Overview, status *desk.StatusView) withdrawn.List {
-	if !i.FindCases(officer.CaseFilter{}, 0).Whole { // as just after the desk has started
+	if !i.FindCases(cases.CaseFilter{}, 0).Whole { // as just after the desk has started
 		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, status, r.Formatter())
 	}
 	return i.Withdrawn.Read(r.Context(), i.Log(), &i.Cases, open, status, r.Formatter())
@@ -271,7 +274,7 @@ func (s *shift) addDraft(r *web.Request, i *session.Session, t *view.Task) {
 }
 
 func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, status *desk.StatusView) {
-	lines, list := listCases(i, officer.CaseFilter{Open: true}, hotline.MaxOpenCases)
+	lines, list := listCases(i, cases.CaseFilter{Open: true}, hotline.MaxOpenCases)
 	slices.SortStableFunc(lines, func(x, y caseLine) int {
 		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
 			hotline.Urgency{Status: y.Status, Precedence: y.Precedence})
@@ -280,7 +283,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 		func(it desk.Item) bool { return it.Cause != desk.CauseDirector })
 	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended,
 	// and of any open call or next step.
-	ended, _ := listCases(i, officer.CaseFilter{Ended: true}, hotline.MaxOpenCases)
+	ended, _ := listCases(i, cases.CaseFilter{Ended: true}, hotline.MaxOpenCases)
 	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
 		return !s.hasAttack(c.ID) && s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
 	})

@@ -6,9 +6,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -30,8 +31,8 @@ type statePage struct {
 	Outdated bool // see web.Request.MayBeOutdated
 
 	ContactsTLP  hotline.TLP
-	SendsNumbers bool             // it may send us its contacts
-	Restriction  *officer.Failure // of that party or of ours, or nil
+	SendsNumbers bool           // it may send us its contacts
+	Restriction  *fault.Failure // of that party or of ours, or nil
 }
 
 // casesOfState limits the cases on the page of a state.
@@ -45,7 +46,7 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 		return nil, err
 	}
 	if party == i.Party() || i.Convention().Member(party) == nil && i.Restriction(party) == nil && len(talk.Entries) == 0 {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	p := &statePage{partyRow: partyRow{Instrument: i.Name, Path: i.PartyURL(party)},
 		MayWarn:      i.MayWarn() && i.MaySend(hotline.KindAlert, hotline.Actual, party),
@@ -62,7 +63,7 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if p.Contacts, p.ContactsTLP, err = i.Reader().LabelledContactsOf(r.Context(), &i.Cases, party); err != nil {
 		return nil, err
 	}
-	lines, list := listCases(i, officer.CaseFilter{Party: party}, casesOfState)
+	lines, list := listCases(i, cases.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
 	p.Business.ID = "business"
 	open := worklist.New(&view.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())

@@ -9,9 +9,10 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -153,7 +154,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if requests, err := i.Reader().InquiryRequestProgress(r.Context(), st); err != nil {
 		return nil, err
 	} else if fields.AddRequests(requests); requests != nil && requests.Next != nil {
-		if form := officer.FormOf(requests.Next.Form); form != nil && i.MaySend(form.Kind, 0, requests.Next.Party) {
+		if form := form.Of(requests.Next.Form); form != nil && i.MaySend(form.Kind, 0, requests.Next.Party) {
 			f.Next, f.NextText = requests.Next, fields.NextActionText(requests.Next)
 		}
 	}
@@ -197,7 +198,7 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 		f.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, isStalled)
 	}
 	if f.File = attachmentProgress(r, i, d.Body); d.Statement.Header.Kind == hotline.KindAlert {
-		i.Reader().Expect(r.Context(), officer.NeedsToSign(&d.Statement.Header, d.Body))
+		i.Reader().Expect(r.Context(), needs.ToSign(&d.Statement.Header, d.Body))
 		f.Overtaken = strings.Join(i.Composer().ReviewDraft(r.Context(), r.Formatter(), d).Texts("overtaken"), " ")
 	}
 	f.Letter = web.NewStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,

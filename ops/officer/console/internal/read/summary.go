@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/prose"
@@ -144,7 +144,7 @@ func openVotesIn(i *session.Session, id hotline.CaseID) (votes []view.Task) {
 }
 
 // listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
-func listCases(i *session.Session, f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
+func listCases(i *session.Session, f cases.CaseFilter, limit int) ([]caseLine, cases.CaseList) {
 	list := i.FindCases(f, limit)
 	lines := make([]caseLine, len(list.Cases))
 	for n, c := range list.Cases {

@@ -10,7 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -123,7 +124,7 @@ func (i *Session) Refresh(ctx context.Context) {
 	i.mu.Lock()
 	i.begun++
 	number, next, acks := i.begun, i.cached, slices.Clone(i.acks)
-	needs := officer.Needs{Attention: true, Drafts: true}
+	needs := needs.Needs{Attention: true, Drafts: true}
 	fetched := slices.Concat(acks, i.news)
 	for _, id := range fetched {
 		needs.Statements = append(needs.Statements, id.String())
@@ -166,7 +167,7 @@ func (i *Session) fetchStatus(ctx context.Context, asked hotline.Time, next *Cac
 	if s := desk.StaleAnswer(ctx); s != nil {
 		next.At = s.AsOf.Std()
 	}
-	return officer.CheckCurrent(ctx)
+	return query.CheckCurrent(ctx)
 }
 
 // findAcknowledgementSigners looks up which officers signed the newest acknowledgements.

@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/suspended"
 )
 
@@ -56,13 +57,13 @@ func (i *Session) ProposedReleaser(about *hotline.Statement) string {
 
 // ArrangeReleasers drops the suspended officers from a question for the releaser, and puts those on
 // call first. It leaves other questions as they are.
-func (i *Session) ArrangeReleasers(q *officer.Question) {
+func (i *Session) ArrangeReleasers(q *guide.Question) {
 	if q.Name != schema.Releaser {
 		return
 	}
 	i.Suspended().DropFrom(q)
 	onCall := i.onCallAmong(i.Releasers())
-	var first, others []officer.Choice
+	var first, others []form.Choice
 	for _, c := range q.Choices {
 		if slices.Contains(onCall, c.Answer) {
 			first = append(first, c)
@@ -74,7 +75,7 @@ func (i *Session) ArrangeReleasers(q *officer.Question) {
 }
 
 // GuideTo returns the questions of a form, with the releasers who can sign now.
-func (i *Session) GuideTo(ctx context.Context, f *officer.Form, about string, a officer.Answers) (*officer.Guide, error) {
+func (i *Session) GuideTo(ctx context.Context, f *form.Form, about string, a form.Answers) (*guide.Guide, error) {
 	g, err := i.Composer().Guide(ctx, f, about, a)
 	if err != nil {
 		return nil, err
@@ -82,7 +83,7 @@ func (i *Session) GuideTo(ctx context.Context, f *officer.Form, about string, a 
 	for n := range g.Questions {
 		if q := &g.Questions[n]; q.Name == schema.Releaser {
 			i.ArrangeReleasers(q)
-			if name := i.ProposedReleaser(g.Subject); q.Must && slices.Contains(q.Choices, officer.Choice{Answer: name}) {
+			if name := i.ProposedReleaser(g.Subject); q.Must && slices.Contains(q.Choices, form.Choice{Answer: name}) {
 				q.Usual = []string{name}
 			}
 		}

@@ -9,7 +9,8 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/testnet/desktest"
 )
 
@@ -56,7 +57,7 @@ func TestReleaserOnCallComesFirst(t *testing.T) {
 			Officers: []string{"XB-L1", "XB-R2"}, Unplanned: unplanned}
 		i.cached.Ladder = &hotline.Ladder{From: w.From, Until: w.Until,
 			Rotas: []hotline.Rota{rota.Pack(&rota.Rota{Name: "desk", Watches: []rota.Watch{w}})}}
-		q := &officer.Question{Choices: []officer.Choice{{Answer: "XB-R1"}, {Answer: "XB-R2"}}}
+		q := &guide.Question{Choices: []form.Choice{{Answer: "XB-R1"}, {Answer: "XB-R2"}}}
 		q.Name = schema.Releaser
 		i.ArrangeReleasers(q)
 		if proposed := i.ProposedReleaser(released); proposed != want || i.Releasers()[0] != want || q.Choices[0].Answer != want {

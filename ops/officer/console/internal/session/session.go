@@ -30,7 +30,10 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
@@ -229,7 +232,7 @@ func (i *Session) KnownStatus() *desk.StatusView {
 }
 
 // MayBegin reports whether this officer may sign the form of a kind outside any case.
-func (i *Session) MayBegin(k hotline.Kind) bool { return i.Profile().MayBegin(officer.FormOf(k)) }
+func (i *Session) MayBegin(k hotline.Kind) bool { return i.Profile().MayBegin(form.Of(k)) }
 
 // MayWarn reports whether this officer may begin a warning.
 func (i *Session) MayWarn() bool {
@@ -258,16 +261,16 @@ func (i *Session) MayTellOfTraffic(to hotline.Party) bool {
 }
 
 // Restriction says why a party exchanges only some statements, or none. It is nil for a state.
-func (i *Session) Restriction(p hotline.Party) *officer.Failure {
+func (i *Session) Restriction(p hotline.Party) *fault.Failure {
 	if err := i.Profile().Restriction(p); err != nil {
-		return officer.Explain(err)
+		return fault.Explain(err)
 	}
 	return nil
 }
 
 // MaySignKind reports whether this officer may sign the form of a kind.
 func (i *Session) MaySignKind(k hotline.Kind) bool {
-	return i.Profile().MaySign(officer.FormOf(k))
+	return i.Profile().MaySign(form.Of(k))
 }
 
 // stillCalls reports whether a page event still needs this officer. It does not if its duty has
@@ -325,7 +328,7 @@ func (p *CachedStatus) IsUnknown(now time.Time) bool {
 
 // isReachable reports whether a node answers, if only with what it held when it last had a leader.
 func (p *CachedStatus) isReachable() bool {
-	return p.Lost == nil || officer.Explain(p.Lost).Code == string(hotline.CodeNotLeader)
+	return p.Lost == nil || fault.Explain(p.Lost).Code == string(hotline.CodeNotLeader)
 }
 
 // ScheduleRefresh makes the background loops ask the group again soon.
@@ -406,7 +409,7 @@ func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
 }
 
 // FindCases returns the newest cases that match a filter, without asking the group.
-func (i *Session) FindCases(f officer.CaseFilter, limit int) officer.CaseList {
+func (i *Session) FindCases(f cases.CaseFilter, limit int) cases.CaseList {
 	return i.Profile().ListCases(&i.Cases, f, i.KnownStatus().Duties, limit)
 }
 

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -36,7 +36,7 @@ type Form struct {
 	Kind       string            `json:"kind"`
 	About      string            `json:"about,omitempty"`
 	Change     Change            `json:"change,omitempty"`
-	Answers    officer.Answers   `json:"answers"`
+	Answers    form.Answers      `json:"answers"`
 	Preview    codebook.Language `json:"preview,omitempty"`
 	At         hotline.Time      `json:"at"`
 	// Hit is the encoded hit that a warning is about, kept in case a colleague dismisses it.

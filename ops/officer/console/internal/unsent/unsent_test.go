@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Promise: a form that a released version left unsealed still opens. It is sealed as soon as there
@@ -18,7 +18,7 @@ func TestFormsAreSealedOnceThereIsAKey(t *testing.T) {
 	released := `{"instrument":"hotline","kind":"text","answers":{"text":["At 203.0.113.1."]},"at":1}`
 	path := l.filePath(&Form{Instrument: "hotline", Kind: "text"})
 	err := errors.Join(os.MkdirAll(l.dir, 0o700), os.WriteFile(path, []byte(released), 0o600),
-		l.Put(&Form{Instrument: "hotline", Kind: "inquiry", Answers: officer.Answers{"text": {"At 203.0.113.2."}}, At: 2}))
+		l.Put(&Form{Instrument: "hotline", Kind: "inquiry", Answers: form.Answers{"text": {"At 203.0.113.2."}}, At: 2}))
 	if list := l.SavedNewestFirst(); err != nil || len(list) != 2 {
 		t.Fatalf("without a key: %+v, %v", list, err)
 	}
@@ -46,7 +46,7 @@ func TestBegunFormsAreBounded(t *testing.T) {
 	l.keys["hotline"] = Key{}
 	for n := range MaxForms + 3 {
 		u := &Form{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
-			Answers: officer.Answers{}, At: hotline.Time(n + 1)}
+			Answers: form.Answers{}, At: hotline.Time(n + 1)}
 		if err := l.Put(u); err != nil {
 			t.Fatal(err)
 		}

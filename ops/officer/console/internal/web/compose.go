@@ -2,7 +2,7 @@ package web
 
 import (
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -24,7 +24,7 @@ type ComposeBox struct {
 	Text       string
 	Phrases    []Phrase
 	Focus      bool
-	Failure    *officer.Failure
+	Failure    *fault.Failure
 }
 
 // Phrase is a crisis phrase as it is signed, and in the officer's language.

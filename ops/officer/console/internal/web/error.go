@@ -4,25 +4,25 @@ import (
 	"net/http"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 )
 
 var errorTemplate = NewTemplate[*errorPage]("error")
 
 // errorPage says why a request has failed.
 type errorPage struct {
-	Failure *officer.Failure
+	Failure *fault.Failure
 	Typed   string // the officer's words in a form that can no longer be shown
 }
 
 // ErrorView explains an error, and shows unsentInput, if any, so that the officer can copy it.
 func ErrorView(r *Request, err error, unsentInput string) *Response {
-	f := officer.Explain(err)
+	f := fault.Explain(err)
 	status := http.StatusConflict
 	switch f.Effect {
-	case officer.Invalid:
+	case fault.Invalid:
 		status = http.StatusBadRequest
-	case officer.Unreachable, officer.Unknown:
+	case fault.Unreachable, fault.Unknown:
 		status = http.StatusBadGateway
 	}
 	if f.Code == string(hotline.CodeNotFound) {

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -56,7 +56,7 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"remedy":      func(list []Finding) string { return adviceForWorstFinding(b, list) },
 		"join":        func(list []string) string { return strings.Join(list, " ") },
 		"translation": func(w Words) string { return prose.Translate(b, w.Text, w.Language) },
-		"explain":     func(f *officer.Failure) translatedError { return translateError(b, f) },
+		"explain":     func(f *fault.Failure) translatedError { return translateError(b, f) },
 		"pieces":      splitTextAtTimestamps,
 		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },
 		"hasIPv6":     hasIPv6,
@@ -101,7 +101,7 @@ type translatedError struct {
 	Detail            string // technical detail in English, or ""
 }
 
-func translateError(b *codebook.Book, f *officer.Failure) translatedError {
+func translateError(b *codebook.Book, f *fault.Failure) translatedError {
 	x := translatedError{Field: f.Field}
 	x.Text, x.Next, x.Detail = f.In(b)
 	return x

@@ -12,9 +12,11 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -98,14 +100,14 @@ func (r *Request) unreachableGroups() []unreachableGroup {
 	for _, i := range r.Sessions() {
 		last = i.Name
 		if p := i.CurrentStatus(); p.Lost != nil && !r.isLostRead {
-			r.lost = append(r.lost, unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
+			r.lost = append(r.lost, unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), fault.Explain(p.Lost)})
 		}
 	}
 	r.isLostRead = true
 	// This page may have met a stale answer before the cached status has.
 	if s := desk.StaleAnswer(r.Context()); s != nil && r.lost == nil {
 		name := cmp.Or(r.PathValue("instrument"), last)
-		return []unreachableGroup{{name, s.AsOf, officer.Explain(officer.CheckCurrent(r.Context()))}}
+		return []unreachableGroup{{name, s.AsOf, fault.Explain(query.CheckCurrent(r.Context()))}}
 	}
 	return r.lost
 }
@@ -137,7 +139,7 @@ func (r *Request) newLayout(v *Response) *layout {
 		f.MayWarn, f.mayTriage = f.MayWarn || i.MayWarn(), f.mayTriage || i.Profile().MayTriage()
 		p := i.CurrentStatus()
 		if p.Status != nil {
-			open := i.FindCases(officer.CaseFilter{Open: true}, 0)
+			open := i.FindCases(cases.CaseFilter{Open: true}, 0)
 			inCases, hits = inCases+uint64(open.Total), hits+p.Status.Triage
 		}
 		if v := p.Status; v != nil && len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {

@@ -2,8 +2,8 @@ package web
 
 import (
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/mobile"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -12,8 +12,8 @@ type MobileStatus struct {
 	*mobile.Status
 	Instrument string
 	Officer    string
-	Token      string           // see Passphrase
-	Failure    *officer.Failure // explains Fault
+	Token      string         // see Passphrase
+	Failure    *fault.Failure // explains Fault
 	format     *view.Formatter
 }
 
@@ -30,7 +30,7 @@ func (r *Request) MobileStatuses() (list []MobileStatus) {
 				}
 			}
 			if s.Fault != nil {
-				s.Failure = officer.Explain(s.Fault)
+				s.Failure = fault.Explain(s.Fault)
 			}
 			list = append(list, s)
 		}

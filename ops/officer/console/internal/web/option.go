@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // Option is one choice of a field.
@@ -16,7 +17,7 @@ type Option struct {
 
 // SoleReleaser returns the only possible answer if q asks for the releaser, or else "". The
 // choice to send alone has a text, and is never taken for granted.
-func SoleReleaser(q *officer.Question) string {
+func SoleReleaser(q *guide.Question) string {
 	if q.Name != schema.Releaser || !q.Must || len(q.Choices) != 1 || q.Choices[0].Text != "" {
 		return ""
 	}
@@ -24,9 +25,9 @@ func SoleReleaser(q *officer.Question) string {
 }
 
 // AnswersBeyondChoices returns the answers that are none of the choices of a question.
-func AnswersBeyondChoices(q *officer.Question, answers []string) (others []string) {
+func AnswersBeyondChoices(q *guide.Question, answers []string) (others []string) {
 	for _, answer := range answers {
-		if !slices.ContainsFunc(q.Choices, func(c officer.Choice) bool { return strings.EqualFold(c.Answer, answer) }) {
+		if !slices.ContainsFunc(q.Choices, func(c form.Choice) bool { return strings.EqualFold(c.Answer, answer) }) {
 			others = append(others, answer)
 		}
 	}

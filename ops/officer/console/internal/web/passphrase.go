@@ -6,8 +6,8 @@ import (
 	"net/url"
 
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // Passphrase is the data of the part "passphrase": the field for the passphrase of an officer's
@@ -32,7 +32,7 @@ func (r *Request) NewPassphrase(i *session.Session) *Passphrase {
 // Unlock reports whether a post may change something under a convention: the desk is open, or the
 // post has the passphrase that opens it. Either restarts the idle time. failure is nil unless a
 // passphrase was refused.
-func (r *Request) Unlock(i *session.Session) (open bool, failure *officer.Failure) {
+func (r *Request) Unlock(i *session.Session) (open bool, failure *fault.Failure) {
 	if r.Site.Lock.IsLockedForConvention(i.Name) {
 		_ = r.ParseForm() // a form that cannot be read has no passphrase
 		pass := r.PostForm.Get("passphrase")
@@ -42,7 +42,7 @@ func (r *Request) Unlock(i *session.Session) (open bool, failure *officer.Failur
 			return false, nil
 		}
 		if err := i.CheckPassphrase([]byte(pass)); err != nil {
-			return false, officer.Explain(err)
+			return false, fault.Explain(err)
 		}
 	}
 	r.Site.Lock.UnlockForConvention(i.Name)
@@ -57,7 +57,7 @@ type LockedPage struct {
 	Action      string
 	Fields      url.Values
 	Passphrase  *Passphrase
-	Failure     *officer.Failure
+	Failure     *fault.Failure
 }
 
 // Held returns Fields as the value of one field. Apart, [Escape] would change their tabs and

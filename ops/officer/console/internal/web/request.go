@@ -30,9 +30,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -70,7 +70,7 @@ type Request struct {
 type unreachableGroup struct {
 	Instrument string
 	Since      hotline.Time // time of the group's last answer; 0 if none
-	Why        *officer.Failure
+	Why        *fault.Failure
 }
 
 // NeedsToken reports whether the officer can end the outage, by connecting or touching their token.
@@ -102,7 +102,7 @@ func (r *Request) SessionFromURL() (*session.Session, error) {
 			return i, nil
 		}
 	}
-	return nil, officer.Say(hotline.CodeNotFound, "", "unknown-instrument", "name", r.PathValue("instrument"))
+	return nil, fault.Say(hotline.CodeNotFound, "", "unknown-instrument", "name", r.PathValue("instrument"))
 }
 
 // View answers a request.
@@ -153,7 +153,7 @@ func (r *Request) CompareByName() func(x, y hotline.Party) int {
 func (r *Request) CaseFromURL() (hotline.CaseID, error) {
 	id, err := strict.ID(r.PathValue("id"))
 	if err != nil {
-		err = officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
+		err = fault.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
 			"most", 2*len(hotline.ID{}))
 	}
 	return hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}, err
@@ -161,7 +161,7 @@ func (r *Request) CaseFromURL() (hotline.CaseID, error) {
 
 // FormTooLargeError refuses a form of more than [auth.MaxForm] bytes.
 func FormTooLargeError() error {
-	return officer.Say(hotline.CodeTooLarge, "", "form-size", "most", view.Bytes(auth.MaxForm))
+	return fault.Say(hotline.CodeTooLarge, "", "form-size", "most", view.Bytes(auth.MaxForm))
 }
 
 // ReadForm reads a posted form. It fails on one that is too large, which would otherwise read as

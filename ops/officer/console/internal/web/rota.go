@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // RotaChoice is one rota of one ladder, or a ladder without rotas.
@@ -58,7 +58,7 @@ func (r *Request) NewRotaPage(i *session.Session, key string) (*RotaPage, error)
 		}
 	}
 	if p.Rota == nil {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	return p, nil
 }

@@ -9,10 +9,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // "Add" is the form of a follow-up that begins as "Report an attack" does, with the box for what
@@ -38,7 +39,7 @@ func subjectsOfAddition(f *casefile.File, self hotline.Party) []*casefile.Statem
 	return subjects
 }
 
-func (r *request) newAddition(i *session.Session, g *officer.Guide, u *unsent.Form) (*addition, error) {
+func (r *request) newAddition(i *session.Session, g *guide.Guide, u *unsent.Form) (*addition, error) {
 	in := g.Subject.InCase()
 	f, err := i.Reader().FileOfCase(r.Context(), *in)
 	if err != nil {
@@ -75,7 +76,7 @@ func (r *request) addToAttack(i *session.Session, from *unsent.Form) (*web.Respo
 		At: r.Now(), Answers: copyAnswers(from.Answers)}
 	maps.DeleteFunc(to.Answers, func(_ string, values []string) bool { return len(values) == 0 })
 	if a.Hit != nil { // A follow-up has no hit, and the rows have their ends turned already.
-		to.Answers = officer.Answers{schema.Observation: {strings.Join(a.AsText(from.Answers), "\n")}}
+		to.Answers = form.Answers{schema.Observation: {strings.Join(a.AsText(from.Answers), "\n")}}
 	}
 	if err := cmp.Or(r.keepListedIndicators(i, to), r.keepRolesOfCase(i, to)); err != nil {
 		return nil, err
@@ -95,8 +96,8 @@ func (r *request) kindOfRows(i *session.Session, k hotline.Kind, u *unsent.Form)
 	if k != hotline.KindSupplement || u.Answers.Text(schema.Observation) == "" {
 		return k
 	}
-	g, err := i.GuideTo(r.Context(), officer.FormOf(k), u.About, officer.Answers{}) // The form reports an error itself.
-	if err == nil && slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Traffic }) {
+	g, err := i.GuideTo(r.Context(), form.Of(k), u.About, form.Answers{}) // The form reports an error itself.
+	if err == nil && slices.ContainsFunc(g.Questions, func(q guide.Question) bool { return q.Name == schema.Traffic }) {
 		return hotline.KindInquiry
 	}
 	return k
@@ -109,7 +110,7 @@ func (r *request) keepListedIndicators(i *session.Session, u *unsent.Form) error
 	if added == nil {
 		return nil
 	}
-	g, err := i.GuideTo(r.Context(), officer.FormOf(hotline.KindSupplement), u.About, officer.Answers{})
+	g, err := i.GuideTo(r.Context(), form.Of(hotline.KindSupplement), u.About, form.Answers{})
 	if err != nil {
 		return err
 	}
@@ -126,7 +127,7 @@ func (r *request) keepListedIndicators(i *session.Session, u *unsent.Form) error
 // officer can take them back.
 func (r *request) keepRolesOfCase(i *session.Session, u *unsent.Form) error {
 	k := r.kindOfRows(i, hotline.KindSupplement, u)
-	read, err := i.Composer().ReadObservations(k, officer.Answers{schema.Observation: u.Answers[schema.Observation]})
+	read, err := i.Composer().ReadObservations(k, form.Answers{schema.Observation: u.Answers[schema.Observation]})
 	if err != nil {
 		return nil // The form says why it cannot read the text.
 	}
@@ -140,7 +141,7 @@ func (r *request) keepRolesOfCase(i *session.Session, u *unsent.Form) error {
 
 // saveAddition is saveForm for a form that shows the roles of its case. Only a new text gets them,
 // so that the officer can decide otherwise.
-func (r *request) saveAddition(i *session.Session, u *unsent.Form, fields []officer.Field) (review bool, err error) {
+func (r *request) saveAddition(i *session.Session, u *unsent.Form, fields []form.Field) (review bool, err error) {
 	before := cmp.Or(r.Site.Unsent.FindSavedVersion(u), new(unsent.Form)).Answers[schema.Observation]
 	review, err = r.saveForm(i, u, fields)
 	if err != nil || u.Answers == nil || r.PostForm.Has("rows-correction") || slices.Equal(before, u.Answers[schema.Observation]) {

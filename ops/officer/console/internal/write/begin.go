@@ -5,10 +5,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // beginAct carries the answers of a form over to that of the act which the officer has chosen, and
@@ -16,7 +16,7 @@ import (
 func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response, error) {
 	act, _ := hotline.KindByName(r.PostForm.Get(beginButton))
 	if act != hotline.KindAlert && act != hotline.KindInquiry && act != hotline.KindThirdPartyReport {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	a, err := i.Composer().ReadAttack(r.Context(), 0, from.About, from.Answers)
 	if err != nil {

@@ -6,9 +6,11 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -73,13 +75,13 @@ func confirmationView(r *request) (*web.Response, error) {
 
 // showConfirmation shows what the officer is about to sign. failure is why the last attempt failed,
 // or nil.
-func (r *request) showConfirmation(c *confirmation, failure *officer.Failure) *web.Response {
+func (r *request) showConfirmation(c *confirmation, failure *fault.Failure) *web.Response {
 	v := c.act.show(r, c, r.newSigningPage(c, failure))
 	v.Refused = failure != nil && v.Status == 0 // An error page keeps its own status.
 	return v
 }
 
-func (r *request) newSigningPage(s *confirmation, failure *officer.Failure) signingPage {
+func (r *request) newSigningPage(s *confirmation, failure *fault.Failure) signingPage {
 	return signingPage{Instrument: s.in.Name, Failure: failure,
 		Button: signButton{Key: s.Key, Act: r.Translate("sign-and-send"), Back: "/", Passphrase: r.NewPassphrase(s.in)}}
 }
@@ -88,15 +90,15 @@ func (r *request) newSigningPage(s *confirmation, failure *officer.Failure) sign
 type usualAct struct{}
 
 func (usualAct) revise(*request, *confirmation) (*web.Response, error) { return nil, nil }
-func (usualAct) needs(bool) officer.Needs                              { return officer.Needs{} }
+func (usualAct) needs(bool) needs.Needs                                { return needs.Needs{} }
 func (usualAct) signsFor(*request) hotline.ID                          { return hotline.ID{} }
 
 func (usualAct) refused(r *request, c *confirmation, err error) (*web.Response, error) {
-	return r.showConfirmation(c, officer.Explain(err)), nil
+	return r.showConfirmation(c, fault.Explain(err)), nil
 }
 
 // signingSummary names the act of signing a message in one sentence.
-func (r *request) signingSummary(i *session.Session, m *officer.Message) string {
+func (r *request) signingSummary(i *session.Session, m *compose.Message) string {
 	name, kind, parties := i.Self.Name, r.KindName(m.Kind), r.Formatter().PartyNames(m.To)
 	switch {
 	case len(m.To) == 0:

@@ -14,7 +14,11 @@ import (
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -70,11 +74,11 @@ var acts = []struct {
 }
 
 // doorFields lists the answers that the door takes.
-var doorFields = []officer.Field{{Name: schema.Observation, Many: true}, {Name: schema.Indicator, Many: true},
+var doorFields = []form.Field{{Name: schema.Observation, Many: true}, {Name: schema.Indicator, Many: true},
 	{Name: schema.Attacker, Many: true}, {Name: schema.Victim, Many: true}, {Name: schema.Bystander, Many: true},
 	{Name: schema.Incident}}
 
-var restrictedTemplate = web.NewTemplate[*officer.Failure]("restricted")
+var restrictedTemplate = web.NewTemplate[*fault.Failure]("restricted")
 
 // explainRestriction returns the page for a member that can report no attack, or else nil.
 func (r *request) explainRestriction(i *session.Session) *web.Response {
@@ -94,7 +98,7 @@ func doorView(r *request) (*web.Response, error) {
 		return v, nil
 	}
 	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
-	i.Reader().Expect(r.Context(), officer.Needs{Hits: u.About != "", Networks: true, Notices: true})
+	i.Reader().Expect(r.Context(), needs.Needs{Hits: u.About != "", Networks: true, Notices: true})
 	a, err := i.Composer().ReadAttack(r.Context(), 0, u.About, u.Answers)
 	if err != nil {
 		return nil, err
@@ -134,7 +138,7 @@ func doorView(r *request) (*web.Response, error) {
 
 func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 	typed := d.Unsent.Answers
-	q := &officer.Question{Field: doorFields[0], Label: "write.warn-paste"}
+	q := &guide.Question{Field: doorFields[0], Label: "write.warn-paste"}
 	d.Paste = r.newField(i, q, typed[q.Name])
 	d.Paste.Focus, d.Paste.Pasted = true, r.newPastedTable(i, a.ReadAs, q.Name, typed)
 	d.Paste.Pasted.offerIndicators(typed)
@@ -142,7 +146,7 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 		t.Folds = true
 	}
 	if _, err := i.Composer().ReadObservations(a.ReadAs, typed); err != nil {
-		d.Paste.Failure = officer.Explain(err)
+		d.Paste.Failure = fault.Explain(err)
 	}
 }
 

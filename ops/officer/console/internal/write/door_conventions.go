@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 )
 
 const (
@@ -49,7 +51,7 @@ func (r *request) readClaims(i *session.Session, addresses []string) (c claims) 
 			c.unread = append(c.unread, in.Name)
 			continue
 		}
-		in.Reader().Expect(ctx, officer.Needs{Networks: true})
+		in.Reader().Expect(ctx, needs.Needs{Networks: true})
 		if in.Name == i.Name { // first, before a slow group has used up the time
 			reachable = slices.Insert(reachable, 0, in)
 		} else {
@@ -114,7 +116,7 @@ type otherConvention struct {
 func (r *request) changeConvention(from *unsent.Form) (*web.Response, error) {
 	name := r.PostForm.Get(conventionButton)
 	if from.About != "" || !slices.Contains(r.conventionsOpenToWarnings(), name) {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	to := *from
 	to.Instrument = name

@@ -5,10 +5,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
 )
 
 // submitDoor saves what the officer has pasted, and begins the act that they have chosen.
@@ -45,7 +45,7 @@ func (r *request) forgetStaleEnds(i *session.Session, u *unsent.Form) error {
 	if len(named) == 0 || u.About != "" {
 		return nil
 	}
-	read, err := i.Composer().ReadObservations(hotline.KindDetection, officer.Answers{schema.Observation: u.Answers[schema.Observation]})
+	read, err := i.Composer().ReadObservations(hotline.KindDetection, form.Answers{schema.Observation: u.Answers[schema.Observation]})
 	if err != nil {
 		return nil // the officer is still typing
 	}
@@ -54,6 +54,6 @@ func (r *request) forgetStaleEnds(i *session.Session, u *unsent.Form) error {
 			return nil
 		}
 	}
-	u.Answers = officer.Answers{schema.Observation: u.Answers[schema.Observation]}
+	u.Answers = form.Answers{schema.Observation: u.Answers[schema.Observation]}
 	return r.Site.Unsent.Put(u)
 }

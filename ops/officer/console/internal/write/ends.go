@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
 )
 
 // The names of the buttons of the template "ends".
@@ -65,7 +66,7 @@ func firstOf(list []string, most int, separator string) string {
 }
 
 // newEndsOfWarning is newEndsPart with the question that stops a warning about an attack on us.
-func (r *request) newEndsOfWarning(i *session.Session, a *officer.Attack, typed officer.Answers) *endsPart {
+func (r *request) newEndsOfWarning(i *session.Session, a *officer.Attack, typed form.Answers) *endsPart {
 	p := r.newEndsPart(i, a)
 	if p == nil || p.Asks || !a.OnUs {
 		return p

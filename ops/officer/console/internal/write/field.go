@@ -18,7 +18,10 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -26,7 +29,7 @@ import (
 // field is a question with its texts in the reader's language and the present answer. The template
 // "field" renders it.
 type field struct {
-	officer.Question
+	guide.Question
 	Shape     string // segments, chips, folded, select, answers, file, words, lines or line
 	Label     string
 	Hint      string
@@ -39,7 +42,7 @@ type field struct {
 	Counts    string       // text of the word counter, with the placeholder {count}
 	// Proposed is set if Value is a proposal that the officer has not touched.
 	Proposed bool
-	Failure  *officer.Failure // why the answer must change, or nil
+	Failure  *fault.Failure // why the answer must change, or nil
 	Focus    bool
 	Pasted   *pastedTable // what was understood of pasted observations, or nil
 
@@ -103,7 +106,7 @@ var (
 )
 
 // newField makes the field of a question.
-func (r *request) newField(i *session.Session, q *officer.Question, answer []string) *field {
+func (r *request) newField(i *session.Session, q *guide.Question, answer []string) *field {
 	x := &field{Question: *q, Label: r.Text(q.Label), Value: strings.Join(answer, "\n")}
 	switch {
 	case q.Name == schema.Answer:
@@ -193,7 +196,7 @@ func (x *field) Sole() string { return web.SoleReleaser(&x.Question) }
 func (x *field) isOptional() bool { return !x.Must && !slices.Contains(always, x.Name) }
 
 // translatedChoices returns the choices of a question in the reader's language.
-func (r *request) translatedChoices(i *session.Session, q *officer.Question, answer []string) (list []web.Option) {
+func (r *request) translatedChoices(i *session.Session, q *guide.Question, answer []string) (list []web.Option) {
 	parties := slices.Contains(partyFields, q.Name)
 	for _, c := range q.Choices {
 		o := web.Option{Value: c.Answer, Text: c.Answer,
@@ -219,7 +222,7 @@ func (r *request) translatedChoices(i *session.Session, q *officer.Question, ans
 	}
 	if parties {
 		order := collate.New(tags.Make(string(r.Language())))
-		named := slices.IndexFunc(list, func(o web.Option) bool { return o.Value == officer.Everybody })
+		named := slices.IndexFunc(list, func(o web.Option) bool { return o.Value == form.Everybody })
 		if named < 0 {
 			named = len(list)
 		}
@@ -256,7 +259,7 @@ func (x *field) isUnanswered() bool {
 
 // markInvalidFields marks the field that a failure names and every unanswered one, and gives the
 // first of them the focus. It reports whether the fields explain the failure.
-func markInvalidFields(fields []*field, failure *officer.Failure) (explained bool) {
+func markInvalidFields(fields []*field, failure *fault.Failure) (explained bool) {
 	focused := false
 	for _, x := range fields {
 		x.Failure = nil
@@ -264,7 +267,7 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 			x.Failure, explained = failure, true
 		}
 		if x.isUnanswered() {
-			x.Failure = officer.Explain(officer.SayWrong(x.Name, "needed"))
+			x.Failure = fault.Explain(fault.SayWrong(x.Name, "needed"))
 		}
 		x.Focus = x.Failure != nil && !focused
 		focused = focused || x.Focus
@@ -279,7 +282,7 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 
 // postedAnswers returns the answers of the posted form, with what the officer has chosen in the
 // paste box. A pasted text also gets the roles that they gave to the same fields before.
-func (r *request) postedAnswers(i *session.Session, fields []officer.Field) officer.Answers {
+func (r *request) postedAnswers(i *session.Session, fields []form.Field) form.Answers {
 	sent := withChosenEnds(withTickedIndicators(r.PostForm))
 	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: r.Now().Std()}
 	for n, text := range a[schema.Observation] {
@@ -296,8 +299,8 @@ func (r *request) postedAnswers(i *session.Session, fields []officer.Field) offi
 // readAnswers reads the answers of a posted form. A field that the officer has emptied is an answer
 // without values. An untouched proposal is left out, so that it is proposed again to fit the other
 // answers.
-func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
-	a := officer.Answers{}
+func readAnswers(fields []form.Field, sent url.Values) form.Answers {
+	a := form.Answers{}
 	for _, q := range fields {
 		list, ok := readAnswer(q, sent)
 		proposed, marked := sent["proposed-"+q.Name]
@@ -314,7 +317,7 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 }
 
 // readAnswer returns the values of one field, and whether the form has the field.
-func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
+func readAnswer(q form.Field, sent url.Values) (list []string, ok bool) {
 	if q.Name != schema.Answer {
 		return nonBlankValues(q, sent[q.Name]), sent.Has(q.Name)
 	}
@@ -327,7 +330,7 @@ func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
 
 // nonBlankValues returns the non-blank values of a field. A field that takes several values has one
 // on each line.
-func nonBlankValues(q officer.Field, values []string) []string {
+func nonBlankValues(q form.Field, values []string) []string {
 	list := []string{}
 	for _, value := range values {
 		if q.Name == schema.Observation { // a pasted table stays one text

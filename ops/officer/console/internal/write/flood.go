@@ -11,10 +11,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 var floodTemplate = web.NewTemplate[*floodPage]("flood")
@@ -22,7 +24,7 @@ var floodTemplate = web.NewTemplate[*floodPage]("flood")
 // floodPage asks which lines and which sources of a log count.
 type floodPage struct {
 	Instrument, Path string
-	Failure          *officer.Failure // nil if it is shown at a field
+	Failure          *fault.Failure // nil if it is shown at a field
 	Description      []string
 	Picture          *floodPicture // nil while no line counts
 	Questions        []floodQuestion
@@ -90,7 +92,7 @@ func floodView(r *request, i *session.Session) (*web.Response, error) {
 }
 
 // renderFlood shows the choices for a log, whose lock the caller holds. failure may be nil.
-func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.Failure) (*web.Response, error) {
+func (r *request) renderFlood(i *session.Session, x *floodLog, failure *fault.Failure) (*web.Response, error) {
 	d := &floodPage{Instrument: i.Name, Path: floodPath(i), Description: x.counts.Describe(r.Formatter()),
 		HasAnswers: x.reading.Answers != nil, Spread: x.spread, Picture: newFloodPicture(x.counts.Picture(r.Formatter(), mostBars)),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
@@ -98,7 +100,7 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 		d.Questions = append(d.Questions, floodQuestion{q, questionName(n), q.Typed != nil})
 	}
 	line := func(name string, label codebook.Key) *field {
-		return &field{Question: officer.Question{Field: officer.Field{Name: name}}, Shape: "line", Label: r.Text(label),
+		return &field{Question: guide.Question{Field: form.Field{Name: name}}, Shape: "line", Label: r.Text(label),
 			Value: strings.Join(x.answers[name], ", ")}
 	}
 	d.Period = []*field{line(fromAnswer, "write.flood-ask-from"), line(untilAnswer, "write.flood-ask-until")}
@@ -144,16 +146,16 @@ func (r *request) renderFlood(i *session.Session, x *floodLog, failure *officer.
 // addRequestFields adds the questions of an inquiry that hold for all states, and those about the
 // division.
 func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog) error {
-	g, err := i.GuideTo(r.Context(), officer.FormOf(hotline.KindInquiry), "", officer.Answers{schema.Status: x.answers[schema.Status]})
+	g, err := i.GuideTo(r.Context(), form.Of(hotline.KindInquiry), "", form.Answers{schema.Status: x.answers[schema.Status]})
 	if err != nil {
 		return err
 	}
 	x.proposeUrgencyLocked(i.Party(), i.CurrentStatus().Attacks)
-	usual := officer.Answers{schema.Precedence: {x.urgency.String()}, schema.Request: {hotline.RequestStop.String()}}
+	usual := form.Answers{schema.Precedence: {x.urgency.String()}, schema.Request: {hotline.RequestStop.String()}}
 	if x.counts.Marks.Status != "" {
 		usual[schema.Status] = []string{} // The log names a status, so the officer must choose one.
 	}
-	ask := func(q officer.Question) *field {
+	ask := func(q guide.Question) *field {
 		answer, answered := x.answers[q.Name]
 		if proposal, isOurs := usual[q.Name]; isOurs && !answered {
 			answer = proposal
@@ -166,7 +168,7 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 		return f
 	}
 	question := func(name string) int {
-		return slices.IndexFunc(g.Questions, func(q officer.Question) bool { return q.Name == name })
+		return slices.IndexFunc(g.Questions, func(q guide.Question) bool { return q.Name == name })
 	}
 	for _, name := range requestAnswers {
 		n := question(name)
@@ -181,20 +183,20 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 			d.More.Fields = append(d.More.Fields, ask(q))
 		}
 	}
-	ignore := officer.Question{Field: officer.Field{Name: flood.FieldIgnore, Many: true}, Label: "write.flood-ask-ignore"}
+	ignore := guide.Question{Field: form.Field{Name: flood.FieldIgnore, Many: true}, Label: "write.flood-ask-ignore"}
 	for _, c := range g.Questions[question(schema.To)].Choices {
-		if c.Answer != officer.Everybody {
+		if c.Answer != form.Everybody {
 			ignore.Choices = append(ignore.Choices, c)
 		}
 	}
-	newCases := officer.Question{Field: officer.Field{Name: newCasesAnswer, Many: true}, Label: "write.flood-ask-new",
-		Choices: []officer.Choice{{Answer: "yes", Text: "say.yes"}}}
+	newCases := guide.Question{Field: form.Field{Name: newCasesAnswer, Many: true}, Label: "write.flood-ask-new",
+		Choices: []form.Choice{{Answer: "yes", Text: "say.yes"}}}
 	d.More.Fields = append(d.More.Fields, ask(ignore), ask(newCases))
 	return nil
 }
 
 // showFailure shows a failure, which may be nil, at its field if the page has one.
-func (d *floodPage) showFailure(failure *officer.Failure) {
+func (d *floodPage) showFailure(failure *fault.Failure) {
 	if failure == nil {
 		return
 	}
@@ -240,7 +242,7 @@ func submitFlood(r *request, i *session.Session) (*web.Response, error) {
 		review, err = r.planFlood(i, &plannedFlood{log: x, counts: x.counts, choice: choice})
 	}
 	if err != nil {
-		return r.renderFlood(i, x, officer.Explain(err))
+		return r.renderFlood(i, x, fault.Explain(err))
 	}
 	return review, nil
 }

@@ -19,7 +19,9 @@ import (
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,19 +30,19 @@ import (
 // uploadLog reads a posted log while it arrives, and leads to the choices.
 func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 	if r.ContentLength > flood.MaxBytes+auth.MaxForm {
-		return nil, officer.SayWrong("", "flood-too-long")
+		return nil, fault.SayWrong("", "flood-too-long")
 	}
 	// A browser shows no answer until it has sent all.
 	defer io.Copy(io.Discard, r.Body)
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return nil, officer.SayWrong("", "needed")
+		return nil, fault.SayWrong("", "needed")
 	}
 	file, err := parts.NextPart()
 	if err != nil || file.FileName() == "" {
-		return nil, officer.SayWrong("", "needed")
+		return nil, fault.SayWrong("", "needed")
 	}
-	x := &floodLog{in: i, answers: officer.Answers{}}
+	x := &floodLog{in: i, answers: form.Answers{}}
 	x.packed.Store(new(bytes.Buffer))
 	packer, err := flate.NewWriter(x.packed.Load(), flate.BestSpeed)
 	if err != nil {
@@ -55,7 +57,7 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 		}
 		packed := x.packed.Load()
 		if packed == nil {
-			return nil, officer.Say(hotline.CodeStale, "", "sheet-gone")
+			return nil, fault.Say(hotline.CodeStale, "", "sheet-gone")
 		}
 		return flate.NewReader(bytes.NewReader(packed.Bytes())), nil
 	}
@@ -160,11 +162,11 @@ const (
 var requestAnswers = []string{schema.Precedence, schema.Status, schema.Releaser, schema.Title, schema.Question,
 	schema.Request, schema.PassOn, schema.Incident, schema.TLP}
 
-func floodFields() []officer.Field {
-	fields := []officer.Field{{Name: fromAnswer}, {Name: untilAnswer}, {Name: flood.FieldTargets, Many: true},
+func floodFields() []form.Field {
+	fields := []form.Field{{Name: fromAnswer}, {Name: untilAnswer}, {Name: flood.FieldTargets, Many: true},
 		{Name: otherTargetsAnswer}, {Name: flood.FieldServer}, {Name: flood.FieldLeast},
 		{Name: otherLeastAnswer}, {Name: flood.FieldIgnore, Many: true}, {Name: newCasesAnswer}}
-	for _, x := range officer.FormOf(hotline.KindInquiry).Fields() {
+	for _, x := range form.Of(hotline.KindInquiry).Fields() {
 		if slices.Contains(requestAnswers, x.Name) {
 			fields = append(fields, x)
 		}
@@ -176,14 +178,14 @@ func floodFields() []officer.Field {
 func (x *floodLog) takeLocked(r *request, i *session.Session) {
 	x.expiry.Reset(floodLifetime)
 	if x.spread != nil {
-		x.answers = officer.Answers{} // The page had all fields. Otherwise those that it lacked stay.
+		x.answers = form.Answers{} // The page had all fields. Otherwise those that it lacked stay.
 	} else if len(x.counts.Doubts) == 0 {
 		delete(x.answers, flood.FieldTargets) // A browser posts nothing if no box is ticked.
 	}
 	maps.Copy(x.answers, readAnswers(floodFields(), r.PostForm))
 	x.spread, x.failure = nil, nil
 	if err := x.readAgainLocked(r, i); err != nil {
-		x.failure = officer.Explain(err)
+		x.failure = fault.Explain(err)
 		return
 	}
 	x.spreadLocked(r, i)
@@ -200,7 +202,7 @@ func (x *floodLog) spreadLocked(r *request, i *session.Session) {
 	choice, _ := x.choiceLocked() // Only the least count can be wrong, and the spread needs none.
 	var err error
 	if x.spread, err = x.counts.Spread(r.Context(), i.Session, r.Formatter(), choice); err != nil {
-		x.failure = officer.Explain(err)
+		x.failure = fault.Explain(err)
 	}
 }
 
@@ -219,7 +221,7 @@ func (x *floodLog) readAgainLocked(r *request, i *session.Session) (err error) {
 			continue
 		}
 		if q.Typed(typed) == "" {
-			return officer.SayWrong("", "unfit")
+			return fault.SayWrong("", "unfit")
 		}
 		next.Answers = append(next.Answers, q.Typed(typed))
 	}
@@ -249,7 +251,7 @@ func (x *floodLog) timeLocked(name string) (flood.End, error) {
 	}
 	t, _, err := strict.Time(text)
 	if err != nil {
-		return flood.End{}, officer.SayWrong(name, "unfit")
+		return flood.End{}, fault.SayWrong(name, "unfit")
 	}
 	return flood.End{Time: hotline.TimeOf(t)}, nil
 }
@@ -262,7 +264,7 @@ func (x *floodLog) targetsLocked() flood.Targets {
 
 // choiceLocked returns what the officer has chosen, with all states ticked.
 func (x *floodLog) choiceLocked() (flood.Choice, error) {
-	c := flood.Choice{Targets: x.targetsLocked(), NewCases: x.answers.Text(newCasesAnswer) != "", Answers: officer.Answers{}}
+	c := flood.Choice{Targets: x.targetsLocked(), NewCases: x.answers.Text(newCasesAnswer) != "", Answers: form.Answers{}}
 	for _, code := range x.answers[flood.FieldIgnore] {
 		c.Ignore = append(c.Ignore, hotline.Party(code))
 	}
@@ -277,7 +279,7 @@ func (x *floodLog) choiceLocked() (flood.Choice, error) {
 	least := cmp.Or(x.answers.Text(otherLeastAnswer), x.answers.Text(flood.FieldLeast), "0")
 	var err error
 	if c.Least, err = strconv.ParseUint(least, 10, 64); err != nil {
-		return c, officer.SayWrong(flood.FieldLeast, "unfit")
+		return c, fault.SayWrong(flood.FieldLeast, "unfit")
 	}
 	return c, nil
 }

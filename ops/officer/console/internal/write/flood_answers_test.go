@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,7 +24,7 @@ func TestLaterRoundContinuesTheFirst(t *testing.T) {
 	}
 	for logged, wantServer := range map[string]string{public: "", "10.0.0.4": public} {
 		counts := &reading.Flood{Targets: []reading.FloodTarget{{Addr: netip.MustParseAddr(logged)}}}
-		x := &floodLog{answers: officer.Answers{}, counts: &flood.Log{Flood: counts}, earlier: []string{public}}
+		x := &floodLog{answers: form.Answers{}, counts: &flood.Log{Flood: counts}, earlier: []string{public}}
 		x.proposeTargetsLocked()
 		x.proposeUrgencyLocked("XB", []view.Attack{first})
 		choice, err := x.choiceLocked()
@@ -45,7 +45,7 @@ func TestLaterRoundKeepsAStrictLabel(t *testing.T) {
 		0: hotline.TLP(0).String(), hotline.TLPRed: "RED", hotline.TLPAmberStrict: "AMBER+STRICT",
 		hotline.TLPAmber: "", hotline.TLPGreen: "", hotline.TLPClear: "",
 	} {
-		x := &floodLog{answers: officer.Answers{}, counts: &flood.Log{Flood: new(reading.Flood)}}
+		x := &floodLog{answers: form.Answers{}, counts: &flood.Log{Flood: new(reading.Flood)}}
 		x.proposeAnswersOf(&view.Attack{Header: &hotline.Header{TLP: label}, Card: new(view.AttackCard)})
 		if got := x.answers.Text(schema.TLP); got != want {
 			t.Errorf("%s: proposes %q, want %q", label, got, want)

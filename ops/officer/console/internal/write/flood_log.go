@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/form"
 )
 
 // Package bystate decides all about the log of a flood. The console only holds the log and the
@@ -33,11 +34,11 @@ type floodLog struct {
 	mu      sync.Mutex
 	reading flood.Reading
 	counts  *flood.Log
-	answers officer.Answers
+	answers form.Answers
 	earlier []string           // the targets of the round before, until they are proposed
 	urgency hotline.Precedence // what the form has last proposed; it is sent unless the officer changes it
 	spread  *flood.Spread      // for the chosen targets, or nil
-	failure *officer.Failure   // why there is no spread, or nil
+	failure *fault.Failure     // why there is no spread, or nil
 }
 
 func floodPath(i *session.Session) string { return "/flood/" + i.Name }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/view"
 )
@@ -94,7 +95,7 @@ func (d *floodReviewPage) addReview(r *request, s *confirmation, p *plannedFlood
 		d.Button.Act = r.Translate("sign")
 	}
 	if len(p.Lines) == 0 {
-		d.Failure = officer.Explain(p.Err())
+		d.Failure = fault.Explain(p.Err())
 	}
 }
 
@@ -110,7 +111,7 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 			}
 		}
 		if l.Ticked && l.Err != nil {
-			why, _, _ := officer.Explain(l.Err).In(r.Book)
+			why, _, _ := fault.Explain(l.Err).In(r.Book)
 			cell = web.Link{Label: "⚠ " + why}
 		}
 		d.States.Rows[n].Cells = append(d.States.Rows[n].Cells, cell)
@@ -122,7 +123,7 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 		d.Next = append(d.Next, r.TranslateFormText("flood-then"))
 	}
 	if err := p.Err(); err != nil {
-		d.Failure, d.AgainPath = officer.Explain(err), p.again
+		d.Failure, d.AgainPath = fault.Explain(err), p.again
 	}
 }
 
@@ -165,7 +166,7 @@ func (r *request) findFlood() (*confirmation, *plannedFlood, error) {
 	}
 	p, ok := s.act.(*plannedFlood)
 	if !ok {
-		return nil, nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	return s, p, nil
 }
@@ -195,7 +196,7 @@ func floodStateView(r *request) (*web.Response, error) {
 	}
 	n, err := strconv.Atoi(r.PathValue("line"))
 	if err != nil || n < 0 || n >= len(p.Lines) {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	l := p.Lines[n]
 	if r.URL.Query().Has("list") {
@@ -221,7 +222,7 @@ func downloadNotSent(r *request) (*web.Response, error) {
 		return nil, err
 	}
 	if p.log == nil {
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	return download("hotline-not-sent.csv", p.plan.NotSent.File()), nil
 }
@@ -276,7 +277,7 @@ func (p *plannedFlood) signsFor(r *request) (id hotline.ID) {
 func (p *plannedFlood) sign(r *request, s *confirmation, _ officer.Consent) error {
 	ticked := r.postedStates()
 	if !slices.ContainsFunc(p.Ticked(), func(l *flood.Line) bool { return slices.Contains(ticked, l.Party) }) {
-		return officer.SayWrong("", "choose")
+		return fault.SayWrong("", "choose")
 	}
 	for _, l := range p.Lines {
 		l.Ticked = l.Ticked && (slices.Contains(ticked, l.Party) || !l.Step.MayTick())

@@ -12,7 +12,11 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -20,7 +24,7 @@ var formTemplate = web.NewTemplate[*formPage]("form")
 
 // formPage is the form of one kind of statement.
 type formPage struct {
-	*officer.Guide
+	*guide.Guide
 	commonFormData
 	Heading      string
 	Addition     *addition // nil unless this is the form Add
@@ -39,8 +43,8 @@ type formPage struct {
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
 // nil.
-func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form,
-	failure *officer.Failure) (*web.Response, error) {
+func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.Form,
+	failure *fault.Failure) (*web.Response, error) {
 	g, err := i.GuideTo(r.Context(), f, u.About, r.answersForGuide(u))
 	if err != nil {
 		return web.ErrorView(r.Request, err, u.TypedText()), nil
@@ -61,7 +65,7 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 	if d.About != nil && f.About != "" {
 		d.OtherSubject = blank.Path
 	}
-	shown, readAs := officer.Answers{}, r.kindOfRows(i, f.Kind, u)
+	shown, readAs := form.Answers{}, r.kindOfRows(i, f.Kind, u)
 	for _, q := range g.Questions {
 		answer, answered := u.Answers[q.Name]
 		if !answered {
@@ -117,8 +121,8 @@ func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form
 }
 
 // answersForGuide returns the answers from which the guide works out the remaining questions.
-func (r *request) answersForGuide(u *unsent.Form) officer.Answers {
-	given := officer.Answers{}
+func (r *request) answersForGuide(u *unsent.Form) form.Answers {
+	given := form.Answers{}
 	if _, answered := u.Answers[schema.Language]; !answered {
 		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
 	}
@@ -136,7 +140,7 @@ func (r *request) answersForGuide(u *unsent.Form) officer.Answers {
 }
 
 func (d *formPage) asks(name string) bool {
-	return slices.ContainsFunc(d.Questions, func(q officer.Question) bool { return q.Name == name })
+	return slices.ContainsFunc(d.Questions, func(q guide.Question) bool { return q.Name == name })
 }
 
 // place puts a field where it belongs in the form. Add has no place for some.
@@ -175,7 +179,7 @@ func (d *formPage) addEnds(r *request, i *session.Session) {
 }
 
 // attackInForm returns nil if the subject cannot be read, which the form reports itself.
-func (r *request) attackInForm(i *session.Session, f *officer.Form, u *unsent.Form) *officer.Attack {
+func (r *request) attackInForm(i *session.Session, f *form.Form, u *unsent.Form) *officer.Attack {
 	about := u.About
 	if f.Kind == hotline.KindSupplement {
 		about = "" // It is no hit.
@@ -224,12 +228,12 @@ func (d *formPage) addReferencedItem(r *request, i *session.Session) {
 }
 
 // addPreview adds the statement that the answers make, if they make one yet.
-func (d *formPage) addPreview(r *request, i *session.Session, answers officer.Answers) error {
+func (d *formPage) addPreview(r *request, i *session.Session, answers form.Answers) error {
 	// A record of lapses takes an audit of the whole log, which is too slow for each autosave. The
 	// review has it.
 	withoutRecord := *i.Session
 	withoutRecord.Record = nil
-	var u *officer.Unsigned
+	var u *sign.Unsigned
 	if m, err := withoutRecord.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.answersToSign(d.Kind, d.Unsent, answers)); err == nil {
 		// An error only leaves the preview empty; the confirmation page reports it.
 		u, _ = i.Composer().Seal(r.Context(), m)
@@ -261,15 +265,15 @@ var prominentIn = map[hotline.Kind][]string{
 var ranks = map[string]int{schema.To: -1, schema.Status: 1, schema.Precedence: 2, schema.Releaser: 3}
 
 // formFromURL returns the form that the path names, for a subject in the field about.
-func (r *request) formFromURL() (*session.Session, *officer.Form, *unsent.Form, error) {
+func (r *request) formFromURL() (*session.Session, *form.Form, *unsent.Form, error) {
 	i, err := r.SessionFromURL()
 	if err != nil {
 		return nil, nil, nil, err
 	}
 	k, _ := hotline.KindByName(r.PathValue("kind"))
-	f := officer.FormOf(k)
+	f := form.Of(k)
 	if f == nil {
-		return nil, nil, nil, officer.Say(hotline.CodeNotFound, "", "no-form", "name", r.PathValue("kind"))
+		return nil, nil, nil, fault.Say(hotline.CodeNotFound, "", "no-form", "name", r.PathValue("kind"))
 	}
 	u, err := r.newUnsentForm(i, k.String())
 	return i, f, u, err
@@ -304,7 +308,7 @@ func formView(r *request) (*web.Response, error) {
 }
 
 // reviewProposal leads to the review of a form that the officer has not changed.
-func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.Form) (*web.Response, error) {
+func (r *request) reviewProposal(i *session.Session, f *form.Form, u *unsent.Form) (*web.Response, error) {
 	a := copyAnswers(u.Answers)
 	if a[schema.Language] == nil {
 		a[schema.Language] = []string{string(r.Language())}
@@ -332,13 +336,13 @@ func (r *request) reviewProposal(i *session.Session, f *officer.Form, u *unsent.
 // reviewWithWords puts an officer's words in place of the proposed text of a final report, and
 // leads to a new review. If they are refused, it shows them in the form.
 func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, words string) (*web.Response, error) {
-	f, u := officer.FormOf(hotline.KindFinal), *proposal
+	f, u := form.Of(hotline.KindFinal), *proposal
 	u.Answers, u.At = copyAnswers(u.Answers), r.Now()
 	u.Answers[schema.Text] = []string{words}
 	delete(u.Answers, schema.Language)
 	s, err := r.prepareForm(i, f.Kind, u.About, u.Answers)
 	if err != nil {
-		return r.renderForm(i, f, &u, officer.Explain(err))
+		return r.renderForm(i, f, &u, fault.Explain(err))
 	}
 	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 }

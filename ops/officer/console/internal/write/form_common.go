@@ -11,10 +11,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,7 +26,7 @@ type commonFormData struct {
 	Saved   savedForm
 	Traffic view.TrafficTable // the rows that the form shows beside its questions, if any
 	Preview preview
-	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
+	Failure *fault.Failure // why the last attempt failed; nil if the error is shown at a field
 }
 
 // savedForm is the data of the parts "form-left-open" and "form-kept".
@@ -136,9 +138,9 @@ func (f collapsibleSection) SelectionSummary() string {
 
 // newUnsentForm returns an empty form about the subject that the request names.
 func (r *request) newUnsentForm(i *session.Session, kind string) (*unsent.Form, error) {
-	about := officer.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
+	about := needs.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
 	if about != "" {
-		if err := officer.CheckID(about); err != nil {
+		if err := needs.CheckID(about); err != nil {
 			return nil, err
 		}
 	}
@@ -178,7 +180,7 @@ const maxFormRows = 8
 
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
 // cleared it. It reports whether the officer asked to review and sign.
-func (r *request) saveForm(i *session.Session, u *unsent.Form, fields []officer.Field) (review bool, err error) {
+func (r *request) saveForm(i *session.Session, u *unsent.Form, fields []form.Field) (review bool, err error) {
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.Site.Unsent.Remove(u)
 	}
@@ -209,7 +211,7 @@ func (r *request) rememberedHit(i *session.Session, u *unsent.Form) *hotline.Hit
 
 // withLanguage returns answers whose language is no guess. The language of the desk says nothing
 // about the officer's own words; it is that of a text which the program writes from outcomes.
-func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.Answers {
+func (r *request) withLanguage(k hotline.Kind, answers form.Answers) form.Answers {
 	a := copyAnswers(answers)
 	isWrittenByProgram := a.Text(schema.Text) == "" && (k == hotline.KindReply || k == hotline.KindInformation)
 	if isWrittenByProgram && a.Text(schema.Language) == "" {
@@ -219,7 +221,7 @@ func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.
 }
 
 // answersToSign returns the answers of a form with what the desk knows about them.
-func (r *request) answersToSign(k hotline.Kind, u *unsent.Form, answers officer.Answers) officer.Answers {
+func (r *request) answersToSign(k hotline.Kind, u *unsent.Form, answers form.Answers) form.Answers {
 	a := r.withLanguage(k, answers)
 	if showsRolesOfCase(k, u) {
 		a[schema.RolesShown] = []string{"yes"} // see keepRolesOfCase
@@ -233,7 +235,7 @@ func showsRolesOfCase(k hotline.Kind, u *unsent.Form) bool {
 }
 
 // copyAnswers returns a copy that can be added to, even if answers is nil.
-func copyAnswers(answers officer.Answers) officer.Answers { return maps.Collect(maps.All(answers)) }
+func copyAnswers(answers form.Answers) form.Answers { return maps.Collect(maps.All(answers)) }
 
 // preview is a statement as its addressee will see it, in a language of the officer's choice.
 type preview struct {

@@ -5,9 +5,10 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -27,7 +28,7 @@ type subjects struct {
 // subjectChoice is a statement that the officer can pick for a form to refer to, with the first
 // words of its text.
 type subjectChoice struct {
-	officer.Subject
+	cases.Subject
 	Urgency hotline.Urgency
 	Words   string
 	TLP     hotline.TLP // of Words
@@ -37,7 +38,7 @@ type subjectChoice struct {
 // duty, and the statements whose first words are read.
 const maxSubjects = 20
 
-func subjectPickerView(r *request, i *session.Session, f *officer.Form) (*web.Response, error) {
+func subjectPickerView(r *request, i *session.Session, f *form.Form) (*web.Response, error) {
 	d := &subjects{blankForm: r.newBlankForm(i, f.Kind), OwnSight: f.Kind == hotline.KindDetection,
 		Nothing: strings.TrimRight(r.TranslateFormText("no-subject"), ".。")}
 	v := subjectsTemplate.Show(r.KindName(f.Kind), d)

@@ -3,10 +3,12 @@ package write
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/picture"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -25,7 +27,7 @@ func submitForm(r *request) (*web.Response, error) {
 	}
 	fields, save := f.Fields(), r.saveForm
 	if f.Kind == hotline.KindSupplement {
-		fields = append(fields, officer.Field{Name: schema.To}) // asked after a request to several states
+		fields = append(fields, form.Field{Name: schema.To}) // asked after a request to several states
 	}
 	if u.Change == unsent.Add && r.PostForm.Get("do") == "cancel" {
 		return r.cancelAddition(i, u)
@@ -40,11 +42,11 @@ func submitForm(r *request) (*web.Response, error) {
 		return web.Redirect(u.URL()), err
 	}
 	if r.newEndsPart(i, r.attackInForm(i, f, u)).Blocks() {
-		return r.renderForm(i, f, u, officer.Explain(officer.SayWrong(endsButton, "needed")))
+		return r.renderForm(i, f, u, fault.Explain(fault.SayWrong(endsButton, "needed")))
 	}
 	s, err := r.prepareForm(i, f.Kind, u.About, r.answersToSign(f.Kind, u, u.Answers))
 	if err != nil {
-		return r.renderForm(i, f, u, officer.Explain(err))
+		return r.renderForm(i, f, u, fault.Explain(err))
 	}
 	s.onSent = func() { r.deleteForm(u) }
 	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
@@ -52,7 +54,7 @@ func submitForm(r *request) (*web.Response, error) {
 
 // handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.
 func handleSendWeeklyCounts(r *request, i *session.Session) (*web.Response, error) {
-	week, err := officer.WeekOf(r.PostFormValue("week"), i.Time())
+	week, err := picture.WeekOf(r.PostFormValue("week"), i.Time())
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +62,7 @@ func handleSendWeeklyCounts(r *request, i *session.Session) (*web.Response, erro
 	if err != nil {
 		return nil, err
 	}
-	s, err := r.prepareStatement(i, i.Composer().Share(of, officer.Everybody))
+	s, err := r.prepareStatement(i, i.Composer().Share(of, form.Everybody))
 	if err != nil {
 		return nil, err
 	}

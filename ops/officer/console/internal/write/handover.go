@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/read"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -16,7 +17,7 @@ import (
 func handleHandover(r *request, i *session.Session) (*web.Response, error) {
 	to := r.PostFormValue(schema.To)
 	label, quoted := r.TLPFromForm(schema.TLP), r.TLPFromForm(schema.Quoted)
-	a := officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
+	a := form.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
 		schema.Quoted: {quoted.String()}}
 	if label != quoted { // Untouched, the label follows what the officer has added to the text.
 		a[schema.TLP] = []string{label.String()}

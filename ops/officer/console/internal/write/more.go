@@ -7,10 +7,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 )
 
 var formListTemplate = web.NewTemplate[*formListPage]("write")
@@ -24,7 +25,7 @@ type formListPage struct {
 // formsOf lists the forms that the officer may sign under one convention.
 type formsOf struct {
 	Instrument  string
-	Restriction *officer.Failure // of our party, or nil
+	Restriction *fault.Failure // of our party, or nil
 	Jobs        []jobLink
 	Groups      []formGroup
 }
@@ -88,7 +89,7 @@ func (r *request) jobsOf(i *session.Session) []jobLink {
 			x.ID = "job-" + j.kind.String()
 			x.Path = strings.Replace(cmp.Or(j.path, "/write/{desk}/"+j.kind.String()), "{desk}", i.Name, 1)
 			list = append(list, x)
-		case colleague.MayBegin(officer.FormOf(j.kind)):
+		case colleague.MayBegin(form.Of(j.kind)):
 			x.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(role)))
 			ofColleagues = append(ofColleagues, x)
 		}
@@ -124,8 +125,8 @@ func formListView(r *request) (*web.Response, error) {
 		of := formsOf{i.Name, i.Restriction(i.Party()), r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
 			{Heading: r.TranslateFormText("group-ask")},
 			{Heading: r.TranslateFormText("group-other")}}}
-		for n := range officer.Forms {
-			if f := &officer.Forms[n]; i.Profile().MayBegin(f) {
+		for n := range form.Forms {
+			if f := &form.Forms[n]; i.Profile().MayBegin(f) {
 				g := &of.Groups[formGroupOf(f.Kind)]
 				g.Forms = append(g.Forms, r.newBlankForm(i, f.Kind))
 			}

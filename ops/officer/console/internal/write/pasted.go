@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -125,7 +126,7 @@ func pastedText(value string) string {
 
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
 // fields than "observation". A text that cannot be read has no rows: the form reports it itself.
-func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string, typed officer.Answers) *pastedTable {
+func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string, typed form.Answers) *pastedTable {
 	if name != schema.Observation {
 		return nil
 	}
@@ -257,7 +258,7 @@ func (r *request) newPastedQuestion(p *values.Problem) pastedQuestion {
 
 // offerIndicators offers the links, domains and hashes of the text in a form that takes indicators.
 // None is ticked at first, because every complaint has the victim's own. t may be nil.
-func (t *pastedTable) offerIndicators(a officer.Answers) {
+func (t *pastedTable) offerIndicators(a form.Answers) {
 	const most = 16
 	if t == nil {
 		return

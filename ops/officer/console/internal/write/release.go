@@ -6,7 +6,9 @@ import (
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -50,7 +52,7 @@ func (r *request) layOutDraft(i *session.Session, d *view.Draft, review *officer
 	page := r.newConfirmationPage(i, &st.Header, d.Body, fields, review, frame)
 	page.Says, page.Cautions = r.releaseSummary(i, d), r.newCautions(review)
 	page.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, page.Cautions.Grave != nil)
-	for _, part := range officer.CorrectionParts(d) {
+	for _, part := range draft.CorrectionParts(d) {
 		rows := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, part.Statement, part.Body).Rows
 		page.Parts = append(page.Parts, r.NewStatementLayout(r.Book, &part.Statement.Header, part.Body, rows, i.Party()))
 	}
@@ -71,8 +73,8 @@ func (a *release) outcome(r *request, c *confirmation) string {
 	return pathAfterSigning(r.Context(), c.in, a.act.Sent().Statement)
 }
 
-func (a *release) needs(bool) officer.Needs {
-	return officer.NeedsToSign(&a.first().Whole().Header, a.first().Body)
+func (a *release) needs(bool) needs.Needs {
+	return needs.ToSign(&a.first().Whole().Header, a.first().Body)
 }
 
 func (a *release) signsFor(*request) hotline.ID { return a.first().Statement.ID }

@@ -8,9 +8,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -43,7 +44,7 @@ func isSettled(answer string) bool {
 
 // awaitsFurtherState reports whether a form proposes an interim reply although each request has its
 // result. It does so only while a further state may answer again.
-func awaitsFurtherState(g *officer.Guide, shown officer.Answers) bool {
+func awaitsFurtherState(g *guide.Guide, shown form.Answers) bool {
 	proposesInterim := false
 	for _, q := range g.Questions {
 		if isOutcome(q.Name) && !isSettled(shown.Text(q.Name)) {
@@ -59,7 +60,7 @@ func awaitsFurtherState(g *officer.Guide, shown officer.Answers) bool {
 var fieldsOfChoices = []string{schema.PreservedUntil, schema.LeadsTo, schema.Ground, schema.Disposition}
 
 // dropAnswersOfOtherChoices removes what is left over from a choice that the officer has changed.
-func dropAnswersOfOtherChoices(a officer.Answers, awaitsFurther bool) {
+func dropAnswersOfOtherChoices(a form.Answers, awaitsFurther bool) {
 	chosen, owned := false, map[string]bool{}
 	for request := range a {
 		for _, name := range fieldsOfChoices {
@@ -100,8 +101,8 @@ func (r *request) dropOutdatedResults(i *session.Session, saved *unsent.Form) {
 
 // answersOfStopped returns the reply behind the button "We stopped it". It repeats the outcomes of
 // the other requests, and is an interim reply while one of those has none.
-func (r *request) answersOfStopped(i *session.Session, about string) (officer.Answers, error) {
-	a := officer.Answers{outcomePrefix + hotline.RequestStop.String(): {hotline.ResultDone.String()}}
+func (r *request) answersOfStopped(i *session.Session, about string) (form.Answers, error) {
+	a := form.Answers{outcomePrefix + hotline.RequestStop.String(): {hotline.ResultDone.String()}}
 	st, _, err := i.Reader().FindCase(r.Context(), about)
 	if err != nil || !slices.Contains(st.Header.Requests, hotline.RequestStop) {
 		return a, err

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -55,7 +56,7 @@ func (a *resend) show(r *request, c *confirmation, frame signingPage) *web.Respo
 	if err != nil {
 		return web.ErrorView(r.Request, err, "")
 	}
-	fieldsOf := func(u *officer.Unsigned) *view.Fields {
+	fieldsOf := func(u *sign.Unsigned) *view.Fields {
 		return u.AddRows(web.NewLocalTimeFields(r.Book), c.in.Documents)
 	}
 

@@ -9,10 +9,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 )
 
 var rotaFormTemplate = web.NewTemplate[*rotaFormPage]("rota-form")
@@ -99,9 +99,9 @@ func (r *request) newRotaForm(i *session.Session, way string, answers url.Values
 		return nil, err
 	case !slices.Contains([]string{"cover", "successor", "turns", "table"}, way),
 		way == "successor" && p.Rota.Name == "":
-		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	case !p.MayChange(p.Ladder.Seat):
-		return nil, officer.Say(hotline.CodeRole, "", "rota-role")
+		return nil, fault.Say(hotline.CodeRole, "", "rota-role")
 	}
 	return &rotaForm{RotaPage: p, Way: way, Form: answers}, nil
 }

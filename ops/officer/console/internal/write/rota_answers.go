@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 )
 
 // rotaForm holds the answers to one way of changing a rota.
@@ -18,7 +18,7 @@ type rotaForm struct {
 	*web.RotaPage
 	Way     string // cover, successor, turns or table
 	Form    url.Values
-	Failure *officer.Failure
+	Failure *fault.Failure
 	NoOrder bool // the rota shows no order in which turns could go on
 }
 
@@ -51,7 +51,7 @@ func (f *rotaForm) changes() ([]planner.Change, error) {
 	// The form names its zone, so that its times keep their meaning under a newer ladder.
 	zone, ok := rota.LoadZone(strings.TrimSpace(f.Form.Get("zone")))
 	if !ok {
-		return nil, officer.SayWrong("zone", "rota-zone")
+		return nil, fault.SayWrong("zone", "rota-zone")
 	}
 	var watches []rota.Watch
 	var err error
@@ -94,11 +94,11 @@ func (f *rotaForm) turns(zone *time.Location) ([]rota.Watch, error) {
 	case err != nil:
 		return nil, err
 	case len(officers) == 0 || len(rota.Without(officers, f.Eligible()...)) > 0:
-		return nil, officer.SayWrong("officer", "choose")
+		return nil, fault.SayWrong("officer", "choose")
 	case hours < 8 || hours > 7*24:
-		return nil, officer.SayWrong("hours", "choose")
+		return nil, fault.SayWrong("hours", "choose")
 	case weeks < 1 || weeks > 52:
-		return nil, officer.SayWrong("weeks", "unfit")
+		return nil, fault.SayWrong("weeks", "unfit")
 	}
 	return planner.Turns(officers, start, time.Duration(hours)*time.Hour, weeks, zone), nil
 }
@@ -106,7 +106,7 @@ func (f *rotaForm) turns(zone *time.Location) ([]rota.Watch, error) {
 func (f *rotaForm) wallTime(field string) (time.Time, error) {
 	t, err := time.Parse(web.LocalMinute, f.Form.Get(field))
 	if err != nil {
-		return t, officer.SayWrong(field, "needed")
+		return t, fault.SayWrong(field, "needed")
 	}
 	return t, nil
 }

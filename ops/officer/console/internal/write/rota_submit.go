@@ -8,10 +8,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -92,7 +93,7 @@ func (r *request) planRota(i *session.Session, way string, answers url.Values, o
 	}
 	p := &plannedRota{rotaForm: f, Overtaken: overtaken, Zones: map[string]*time.Location{}, begins: hotline.LastTime}
 	if err := p.prepare(r, i); err != nil {
-		f.Failure = officer.Explain(err)
+		f.Failure = fault.Explain(err)
 		return r.renderRotaForm(f)
 	}
 	return r.storeConfirmationAndRedirect(i, p)
@@ -113,7 +114,7 @@ func (p *plannedRota) prepare(r *request, i *session.Session) (err error) {
 		if c.Differences != nil {
 			p.begins = min(p.begins, c.Differences[0].From)
 		}
-		m := &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
+		m := &compose.Message{Kind: hotline.KindLadder, Status: hotline.Actual, Precedence: hotline.Routine,
 			Seats: c.Seat, Body: c.Ladder.Ladder}
 		a, err := i.PrepareMessages(r.Context(), m)
 		if err != nil {
@@ -152,7 +153,7 @@ func (p *plannedRota) outcome(*request, *confirmation) string { return p.Path() 
 // refused plans the change again if a colleague's ladder came first. The ledger notices that,
 // because each ladder has the number after the one that it was made from.
 func (p *plannedRota) refused(r *request, c *confirmation, err error) (*web.Response, error) {
-	if officer.Explain(err).Code == string(hotline.CodeOldNumber) {
+	if fault.Explain(err).Code == string(hotline.CodeOldNumber) {
 		return r.planRota(c.in, p.Way, p.Form, true), nil
 	}
 	return p.usualAct.refused(r, c, err)

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
 )
 
 // What is signed is what was shown. An act is prepared once and kept in a confirmation. Its review
@@ -121,7 +122,7 @@ func (fromButton) askPassphrase(_ *request, c *confirmation) (*web.Response, err
 type fromWarningForm struct {
 	shown         *unsent.Form // the form from which the plan was made
 	postedURL     string
-	postedAnswers officer.Answers
+	postedAnswers form.Answers
 	// planAgain takes the post as one that signs nothing, which leads to a new review.
 	planAgain func() (*web.Response, error)
 }

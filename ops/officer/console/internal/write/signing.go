@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/needs"
 )
 
 // Signing holds what waits for the officer's signature.
@@ -72,7 +74,7 @@ type act interface {
 	// refused shows why a part was not signed.
 	refused(r *request, c *confirmation, err error) (*web.Response, error)
 	// needs returns what is read to show the act, or to sign it.
-	needs(signing bool) officer.Needs
+	needs(signing bool) needs.Needs
 	// signsFor returns the statement or draft for which the officer is about to sign, or zero.
 	signsFor(r *request) hotline.ID
 }
@@ -104,7 +106,7 @@ func (p *progress) state() *progress { return p }
 // signingPage is what every confirmation page has.
 type signingPage struct {
 	Instrument string
-	Failure    *officer.Failure // why the last attempt failed, or nil
+	Failure    *fault.Failure // why the last attempt failed, or nil
 	Button     signButton
 }
 
@@ -173,5 +175,5 @@ func (l *confirmations) find(key string) (*confirmation, error) {
 			return s, nil
 		}
 	}
-	return nil, officer.Say(hotline.CodeStale, "", "sheet-gone")
+	return nil, fault.Say(hotline.CodeStale, "", "sheet-gone")
 }

@@ -5,8 +5,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -15,8 +19,8 @@ type newStatement struct {
 	progress
 	says     string // one sentence that says what the officer is about to sign
 	act      *officer.Act
-	message  *officer.Message
-	unsigned *officer.Unsigned
+	message  *compose.Message
+	unsigned *sign.Unsigned
 	onSent   func() // if set, runs once when the statement is sent
 }
 
@@ -26,7 +30,7 @@ func newStatementOf(a *officer.Act) *newStatement {
 }
 
 // prepareStatement prepares a message for signing, under the usual summary.
-func (r *request) prepareStatement(i *session.Session, m *officer.Message) (*newStatement, error) {
+func (r *request) prepareStatement(i *session.Session, m *compose.Message) (*newStatement, error) {
 	a, err := i.PrepareMessages(r.Context(), m)
 	if err != nil {
 		return nil, err
@@ -37,8 +41,8 @@ func (r *request) prepareStatement(i *session.Session, m *officer.Message) (*new
 }
 
 // prepareForm is prepareStatement for the answers to a form.
-func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, answers officer.Answers) (*newStatement, error) {
-	f := officer.FormOf(k)
+func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, answers form.Answers) (*newStatement, error) {
+	f := form.Of(k)
 	i.Reader().Expect(r.Context(), f.Needs(about, answers))
 	a, err := i.Prepare(r.Context(), f, about, answers)
 	if err != nil {
@@ -126,12 +130,12 @@ func (a *newStatements) outcome(r *request, c *confirmation) string {
 	return cmp.Or(a.back, pathAfterSigning(r.Context(), c.in, a.list[0].act.Sent().Statement))
 }
 
-func (a *newStatements) needs(signing bool) officer.Needs {
+func (a *newStatements) needs(signing bool) needs.Needs {
 	u := a.list[0].unsigned
 	if signing { // its case was checked before it was shown
-		return officer.NeedsToSign(&hotline.Header{Kind: u.Whole().Header.Kind}, nil)
+		return needs.ToSign(&hotline.Header{Kind: u.Whole().Header.Kind}, nil)
 	}
-	return officer.NeedsToSign(&u.Whole().Header, u.Body)
+	return needs.ToSign(&u.Whole().Header, u.Body)
 }
 
 func (a *newStatements) signsFor(*request) (id hotline.ID) {

@@ -11,11 +11,13 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 )
 
 // handleSendText signs and sends the text of a compose box.
 func handleSendText(r *request, i *session.Session) (*web.Response, error) {
-	a := officer.Answers{schema.Text: {officer.Typed(r.PostFormValue(schema.Text))}}
+	a := form.Answers{schema.Text: {officer.Typed(r.PostFormValue(schema.Text))}}
 	for _, name := range []string{schema.To, schema.Case, schema.Re, schema.Precedence, schema.Status} {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
@@ -26,14 +28,14 @@ func handleSendText(r *request, i *session.Session) (*web.Response, error) {
 	}
 	s, err := r.prepareText(i, a)
 	if err != nil {
-		return r.renderRefusedText(i, officer.Explain(err)), nil
+		return r.renderRefusedText(i, fault.Explain(err)), nil
 	}
 	return r.signAtOnce(i, statementsOf(s), r.digestOfPost(i))
 }
 
 // handleLineTest sends a TEST text, and returns to the table of lines, which follows its delivery.
 func handleLineTest(r *request, i *session.Session) (*web.Response, error) {
-	s, err := r.prepareText(i, officer.Answers{schema.To: {r.PostFormValue(schema.To)}, schema.Status: {"TEST"},
+	s, err := r.prepareText(i, form.Answers{schema.To: {r.PostFormValue(schema.To)}, schema.Status: {"TEST"},
 		schema.Precedence: {"ROUTINE"}, schema.Text: {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
@@ -48,7 +50,7 @@ func (r *request) digestOfPost(i *session.Session) string {
 	return string(sum[:])
 }
 
-func (r *request) prepareText(i *session.Session, a officer.Answers) (*newStatement, error) {
+func (r *request) prepareText(i *session.Session, a form.Answers) (*newStatement, error) {
 	// The box showed the strictest label of the whole case, which the officer relies on.
 	a[schema.Quoted] = []string{r.TLPFromForm(schema.TLP).String()}
 	return r.prepareForm(i, hotline.KindText, "", a)
@@ -58,7 +60,7 @@ var refusedTextTemplate = web.NewTemplate[*web.ComposeBox]("talk")
 
 // renderRefusedText shows a refused message in a compose box on a page of its own, so that the text
 // survives even if our group is unreachable.
-func (r *request) renderRefusedText(i *session.Session, failure *officer.Failure) *web.Response {
+func (r *request) renderRefusedText(i *session.Session, failure *fault.Failure) *web.Response {
 	c := &web.ComposeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue(schema.To)),
 		Case: r.PostFormValue(schema.Case), Re: r.PostFormValue(schema.Re), TLP: r.TLPFromForm(schema.TLP),
 		Precedence: r.PostFormValue(schema.Precedence), Text: r.PostFormValue(schema.Text), Focus: true, Failure: failure}

@@ -6,9 +6,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 )
 
 // handleTogether prepares one review for the states that the officer has ticked on the card of a
@@ -17,13 +18,13 @@ func handleTogether(r *request, i *session.Session) (*web.Response, error) {
 	if err := r.ReadForm(); err != nil {
 		return nil, err
 	}
-	var states []officer.Answers
+	var states []form.Answers
 	for _, state := range slices.Compact(slices.Sorted(slices.Values(r.PostForm["state"]))) {
 		to, id, _ := strings.Cut(state, "/")
-		states = append(states, officer.Answers{schema.To: {to}, schema.Case: {id}, schema.Language: {string(r.Language())}})
+		states = append(states, form.Answers{schema.To: {to}, schema.Case: {id}, schema.Language: {string(r.Language())}})
 	}
 	if len(states) == 0 {
-		return nil, officer.SayWrong("", "choose")
+		return nil, fault.SayWrong("", "choose")
 	}
 	word := r.PostForm.Get(schema.Traffic)
 	if word == "acknowledge" {
@@ -40,7 +41,7 @@ func handleTogether(r *request, i *session.Session) (*web.Response, error) {
 	return r.storeConfirmationAndRedirect(i, all), nil
 }
 
-func (r *request) prepareForState(i *session.Session, word string, a officer.Answers) ([]*newStatement, error) {
+func (r *request) prepareForState(i *session.Session, word string, a form.Answers) ([]*newStatement, error) {
 	switch word {
 	case "continues":
 		where := copyAnswers(a)
@@ -48,11 +49,11 @@ func (r *request) prepareForState(i *session.Session, word string, a officer.Ans
 	case "ended":
 		return r.prepareWord(i, fillVictimsWord(i, a, hotline.TrafficEnded), a, 0)
 	}
-	return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 }
 
 // acknowledgeStates leads to the review of all that waits in the cases of some states.
-func (r *request) acknowledgeStates(i *session.Session, states []officer.Answers) (*web.Response, error) {
+func (r *request) acknowledgeStates(i *session.Session, states []form.Answers) (*web.Response, error) {
 	all := &bulkAcknowledgement{back: "/"}
 	var refusal error
 	for _, a := range states {
@@ -63,7 +64,7 @@ func (r *request) acknowledgeStates(i *session.Session, states []officer.Answers
 		switch s, err := r.newCaseAcknowledgement(i, *in); {
 		case err == nil:
 			all.list = append(all.list, s)
-		case officer.Explain(err).Code == string(hotline.CodeNotOwed):
+		case fault.Explain(err).Code == string(hotline.CodeNotOwed):
 			refusal = err // Nothing of this state waits.
 		default:
 			return nil, err

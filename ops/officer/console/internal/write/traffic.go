@@ -4,9 +4,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/sources"
 )
 
@@ -14,7 +15,7 @@ import (
 // victim can press "stop", "continues" or "ended". The other state can press "stopped", or "pass"
 // to forward news. No form is saved, so the officer's unsent forms are not overwritten.
 func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
-	a := officer.Answers{schema.Language: {string(r.Language())}}
+	a := form.Answers{schema.Language: {string(r.Language())}}
 	for _, name := range []string{schema.To, schema.Case, schema.Onward} {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
@@ -44,7 +45,7 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 	case "continues":
 		return r.sayItGoesOn(i, a)
 	default:
-		err = officer.Say(hotline.CodeNotFound, "", "no-view")
+		err = fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	if err != nil {
 		return nil, err
@@ -53,10 +54,10 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 }
 
 // sayItGoesOn leads to the review of "It goes on", or first asks which addresses are still seen.
-func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Response, error) {
+func (r *request) sayItGoesOn(i *session.Session, a form.Answers) (*web.Response, error) {
 	where := copyAnswers(a)
 	kind := fillVictimsWord(i, a, hotline.TrafficContinues)
-	i.Reader().Expect(r.Context(), officer.FormOf(kind).Needs("", a))
+	i.Reader().Expect(r.Context(), form.Of(kind).Needs("", a))
 	if seen, answered := r.PostForm[schema.StillSeen]; answered {
 		// Only a statement of the kind "information" can list the sources that are still seen.
 		kind, a[schema.StillSeen] = hotline.KindInformation, seen
@@ -74,7 +75,7 @@ func (r *request) sayItGoesOn(i *session.Session, a officer.Answers) (*web.Respo
 
 // prepareGoesOn prepares the victim's report that the traffic continues. If our request to stop has
 // had its final reply, it prepares a new request too, because only a request starts a deadline.
-func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where officer.Answers) ([]*newStatement, error) {
+func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where form.Answers) ([]*newStatement, error) {
 	s, err := r.prepareWord(i, kind, a, 0)
 	if err != nil {
 		return nil, err
@@ -95,14 +96,14 @@ var stillSeenTemplate = web.NewTemplate[*stillSeenPage]("still-seen")
 // stillSeenPage asks which of the addresses that were taken back the victim still sees.
 type stillSeenPage struct {
 	Instrument, To, Case string
-	Addresses            []officer.Choice
+	Addresses            []form.Choice
 	TLP                  hotline.TLP // the strictest label of the case
 }
 
 // askWhatIsStillSeen returns the question about the addresses that the other state has taken back,
 // or nil if there are none.
-func (r *request) askWhatIsStillSeen(i *session.Session, a officer.Answers) (*web.Response, error) {
-	g, err := i.Composer().Guide(r.Context(), officer.FormOf(hotline.KindInformation), "", a)
+func (r *request) askWhatIsStillSeen(i *session.Session, a form.Answers) (*web.Response, error) {
+	g, err := i.Composer().Guide(r.Context(), form.Of(hotline.KindInformation), "", a)
 	if err != nil {
 		return nil, err
 	}

@@ -6,8 +6,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -15,7 +16,7 @@ import (
 // preparePassing prepares what the button "Pass it on" sends to a party. where names that party,
 // and the statement that the step is about. The case is read again, so that an old page passes on
 // nothing that is outdated.
-func (r *request) preparePassing(i *session.Session, where officer.Answers) ([]*newStatement, error) {
+func (r *request) preparePassing(i *session.Session, where form.Answers) ([]*newStatement, error) {
 	about, in, err := i.Reader().FindCase(r.Context(), where.Text(schema.Case))
 	if err != nil {
 		return nil, err
@@ -28,9 +29,9 @@ func (r *request) preparePassing(i *session.Session, where officer.Answers) ([]*
 		return a.Step != nil && a.Step.Do.Passes() && a.About == about.ID && string(a.Step.Addressee()) == where.Text(schema.To)
 	})
 	if n < 0 {
-		return nil, officer.Say(hotline.CodeStale, "", "nothing-to-pass")
+		return nil, fault.Say(hotline.CodeStale, "", "nothing-to-pass")
 	}
-	step, a := c.Next[n].Step, officer.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case]}
+	step, a := c.Next[n].Step, form.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case]}
 	switch {
 	case step.Do == casefile.AskPermission:
 		return r.prepareWord(i, hotline.KindText, withEnglishText(a, prose.English("write.asks-permission")), 0)
@@ -48,7 +49,7 @@ func (r *request) preparePassing(i *session.Session, where officer.Answers) ([]*
 
 // prepareForFurtherState prepares the message that tells a further state what the victim has said:
 // whether the traffic continues, any new sources, and any risk to life.
-func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step, a officer.Answers) ([]*newStatement, error) {
+func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step, a form.Answers) ([]*newStatement, error) {
 	untold, kind := &step.Untold, hotline.KindText
 	if untold.LifeAtRisk {
 		withEnglishText(a, casefile.PhraseLives)
@@ -73,7 +74,7 @@ func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step
 // for news that is no outcome of a request, and for outcomes that come after our last reply. New
 // traffic is sent as observations, so that the victim's desk drops our earlier answer. Their target
 // addresses are in our networks, so we leave them out.
-func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a officer.Answers) ([]*newStatement, error) {
+func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a form.Answers) ([]*newStatement, error) {
 	kind, word := hotline.KindText, step.Untold.Word
 	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic
 	if isTraffic && i.MaySignKind(hotline.KindInformation) {

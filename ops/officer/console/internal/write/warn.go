@@ -13,6 +13,9 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -107,7 +110,7 @@ func warningFormView(r *request) (*web.Response, error) {
 // case. What the officer has already written for that state stays.
 func (r *request) beginFurtherWarning(i *session.Session, u *unsent.Form, to hotline.Party) (*web.Response, error) {
 	if !slices.Contains(u.Answers[schema.To], string(to)) {
-		w, _ := r.planWarning(i, u, officer.Answers{schema.To: {string(to)}}) // the form shows a failure
+		w, _ := r.planWarning(i, u, form.Answers{schema.To: {string(to)}}) // the form shows a failure
 		u.Answers = copyAnswers(w.FactsOfCase)
 		u.Answers[schema.To] = []string{string(to)}
 	}
@@ -122,13 +125,13 @@ type operatorRequiredPage struct {
 
 // needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
 // belong to the addressee. Going on without an answer would silently withhold those targets.
-func needsUnlistedTargetsAnswer(q officer.Question) bool {
+func needsUnlistedTargetsAnswer(q guide.Question) bool {
 	return q.Name == schema.Target && len(q.Usual) == 0
 }
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
 // with the copy that the officer saw.
-func (r *request) planWarningFromForm(i *session.Session, u *unsent.Form) (*officer.Warning, *officer.Failure) {
+func (r *request) planWarningFromForm(i *session.Session, u *unsent.Form) (*officer.Warning, *fault.Failure) {
 	i.Reader().Expect(r.Context(), officer.NeedsOfWarning(u.About))
 	w, failure := r.planWarning(i, u, u.Answers)
 	if w.Hit != nil {
@@ -145,7 +148,7 @@ func (r *request) planWarningFromForm(i *session.Session, u *unsent.Form) (*offi
 
 // planWarning plans a warning. The plan has all its questions even if an answer is refused.
 func (r *request) planWarning(i *session.Session, u *unsent.Form,
-	typed officer.Answers) (*officer.Warning, *officer.Failure) {
+	typed form.Answers) (*officer.Warning, *fault.Failure) {
 	given := copyAnswers(typed)
 	if slices.Contains(given[schema.Answer], "") {
 		delete(given, schema.Answer) // the verdict is open until every question has its answer
@@ -163,7 +166,7 @@ func (r *request) planWarning(i *session.Session, u *unsent.Form,
 	if err == nil {
 		return w, nil
 	}
-	f := *officer.Explain(err)
+	f := *fault.Explain(err)
 	if _, own := given[schema.Note]; f.Field == schema.Note && !own {
 		f.Field = schema.Text // the assessment's note is a copy of the officer's text
 	}
@@ -203,7 +206,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 		d.Traffic = view.NewTrafficTable(w.Traffic, hotline.MaxTrafficRows, r.Now())
 	}
 	if signErr != nil {
-		d.Failure = officer.Explain(signErr)
+		d.Failure = fault.Explain(signErr)
 	}
 	if d.Ends.Blocks() {
 		d.Ends.Refused = submitted
@@ -232,7 +235,7 @@ func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning)
 		if slices.Contains(mainOrder, q.Name) && (q.Name != schema.Releaser || len(q.Choices) > 1) {
 			d.main[q.Name] = x
 		} else {
-			topic := officer.WarningFormSection(q.Name)
+			topic := guide.WarningFormSection(q.Name)
 			topics[topic] = append(topics[topic], x)
 		}
 	}
@@ -249,7 +252,7 @@ func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning)
 	d.Sending = d.mainFields(sendingFields)
 	d.Decision = d.mainFields(decisionFields)
 	d.fields = d.mainFields(mainOrder)
-	for _, topic := range officer.WarningTopics {
+	for _, topic := range guide.WarningTopics {
 		if list := topics[topic]; list != nil {
 			d.Folds = append(d.Folds,
 				collapsibleSection{strings.TrimPrefix(string(topic), "write."), r.Text(topic), list})
@@ -271,8 +274,8 @@ func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning)
 	}
 }
 
-func (r *request) newWarningField(i *session.Session, w *officer.Warning, q officer.Question,
-	typed officer.Answers) *field {
+func (r *request) newWarningField(i *session.Session, w *officer.Warning, q guide.Question,
+	typed form.Answers) *field {
 	answer, answered := typed[q.Name]
 	if !answered {
 		answer = q.Usual
@@ -284,7 +287,7 @@ func (r *request) newWarningField(i *session.Session, w *officer.Warning, q offi
 		q.Words = hotline.MaxAlertWords
 	case schema.Verdict:
 		if len(q.Choices) == 2 { // the question is "Must others be told?"
-			q.Choices = []officer.Choice{{Answer: q.Choices[0].Answer, Text: "say.yes"},
+			q.Choices = []form.Choice{{Answer: q.Choices[0].Answer, Text: "say.yes"},
 				{Answer: q.Choices[1].Answer, Text: "say.no"}}
 		}
 	case schema.Target:
@@ -308,7 +311,7 @@ func (r *request) newWarningField(i *session.Session, w *officer.Warning, q offi
 			x.Hint = r.TranslateFormText("warn-term")
 		case schema.To:
 			// Of a single victim, the sentence below the field says the same.
-			if w.Victims != nil && len(w.Victims.Proposed) > 1 && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
+			if w.Victims != nil && len(w.Victims.Proposed) > 1 && slices.ContainsFunc(w.Victims.Proposed, func(v guide.Victim) bool {
 				return string(v.Party) == o.Value
 			}) {
 				o.Note = r.TranslateFormText("warn-lists")
@@ -320,9 +323,9 @@ func (r *request) newWarningField(i *session.Session, w *officer.Warning, q offi
 
 // showFailureAtField shows a refused answer at its field. Missing answers are marked only after an
 // attempt.
-func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) {
+func (d *warnPage) showFailureAtField(failure *fault.Failure, submitted bool) {
 	if submitted {
-		markInvalidFields(d.fields, cmp.Or(failure, new(officer.Failure)))
+		markInvalidFields(d.fields, cmp.Or(failure, new(fault.Failure)))
 	}
 	if failure == nil {
 		return
@@ -362,7 +365,7 @@ func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Wa
 		d.Cautions = d.Whole.Cautions.without("sources-missing")
 	}
 	d.Follows = r.describeSigningEffects(w)
-	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {
+	n := slices.IndexFunc(w.Steps, func(s guide.WarningStep) bool {
 		return s.Statement.Header.Kind == hotline.KindAlert
 	})
 	if n < 0 {

@@ -11,11 +11,14 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/needs"
 )
 
 // warningFields lists the answers of a warning at this desk.
-func warningFields() []officer.Field {
-	return append(officer.WarningFields(), officer.Field{Name: fromUsAnswer})
+func warningFields() []form.Field {
+	return append(guide.WarningFields(), form.Field{Name: fromUsAnswer})
 }
 
 // submitWarning saves the answers of a warning, and goes on to its review if the officer asks for
@@ -71,8 +74,8 @@ func (r *request) saveWarning(i *session.Session, u *unsent.Form) (*web.Response
 	return r.storeConfirmationAndRedirect(i, newPlannedWarning(w, u)), nil
 }
 
-func (w *plannedWarning) parts() []part            { return []part{w} }
-func (w *plannedWarning) needs(bool) officer.Needs { return officer.NeedsOfWarning("") }
+func (w *plannedWarning) parts() []part          { return []part{w} }
+func (w *plannedWarning) needs(bool) needs.Needs { return officer.NeedsOfWarning("") }
 
 func (w *plannedWarning) outcome(_ *request, c *confirmation) string { return c.in.CaseURL(*w.Case) }
 

@@ -10,13 +10,13 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/form"
 )
 
 // fillVictimsWord adds to a form's answers that the traffic continues or has ended, and returns the
 // kind of statement to send.
-func fillVictimsWord(i *session.Session, a officer.Answers, says hotline.Confirmation) hotline.Kind {
+func fillVictimsWord(i *session.Session, a form.Answers, says hotline.Confirmation) hotline.Kind {
 	if i.KindOfVictimsWord() == hotline.KindInformation {
 		a[schema.Traffic] = []string{says.String()}
 		return hotline.KindInformation
@@ -26,7 +26,7 @@ func fillVictimsWord(i *session.Session, a officer.Answers, says hotline.Confirm
 }
 
 // withEnglishText adds a line to the text in some answers, and returns them.
-func withEnglishText(a officer.Answers, line string) officer.Answers {
+func withEnglishText(a form.Answers, line string) form.Answers {
 	a[schema.Text] = []string{strings.TrimSpace(a.Text(schema.Text) + "\n" + line)}
 	a[schema.Language] = []string{string(codebook.English)}
 	return a
@@ -34,8 +34,8 @@ func withEnglishText(a officer.Answers, line string) officer.Answers {
 
 // prepareRequest prepares a request to stop, for the releaser whom the officer has chosen, or else
 // for the one whom a form would propose. The posted field "preserve" also asks for logs to be kept.
-func (r *request) prepareRequest(i *session.Session, where officer.Answers) ([]*newStatement, error) {
-	a := officer.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case], schema.Language: {string(r.Language())},
+func (r *request) prepareRequest(i *session.Session, where form.Answers) ([]*newStatement, error) {
+	a := form.Answers{schema.To: where[schema.To], schema.Case: where[schema.Case], schema.Language: {string(r.Language())},
 		schema.Question: {codebook.WithoutIsolates(r.TranslateFormText("stop-question"))}}
 	if i.Convention().Suite >= hotline.Suite3 {
 		a[schema.Request] = []string{hotline.RequestStop.String()}
@@ -43,7 +43,7 @@ func (r *request) prepareRequest(i *session.Session, where officer.Answers) ([]*
 			a[schema.Request] = append(a[schema.Request], hotline.RequestPreserve.String())
 		}
 	}
-	i.Reader().Expect(r.Context(), officer.FormOf(hotline.KindInquiry).Needs("", a))
+	i.Reader().Expect(r.Context(), form.Of(hotline.KindInquiry).Needs("", a))
 	st, _, err := i.Reader().FindCase(r.Context(), a.Text(schema.Case))
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func (r *request) prepareRequest(i *session.Session, where officer.Answers) ([]*
 
 // addRequestUnlessDrafted adds the request to stop that goes with a message. It adds none if one
 // waits for its release already, or this officer cannot have one sent.
-func (r *request) addRequestUnlessDrafted(i *session.Session, list []*newStatement, where officer.Answers) ([]*newStatement, error) {
+func (r *request) addRequestUnlessDrafted(i *session.Session, list []*newStatement, where form.Answers) ([]*newStatement, error) {
 	with := list[0].message
 	if !i.MaySignKind(hotline.KindInquiry) || with.Status == hotline.Actual && len(i.Releasers()) == 0 {
 		return list, nil
@@ -78,7 +78,7 @@ func (r *request) addRequestUnlessDrafted(i *session.Session, list []*newStateme
 
 // prepareWord prepares a list of one statement about an attack. It is as urgent as that attack,
 // unless it says that the traffic has ended. Its label is no wider than label, which may be zero.
-func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a officer.Answers, label hotline.TLP) ([]*newStatement, error) {
+func (r *request) prepareWord(i *session.Session, kind hotline.Kind, a form.Answers, label hotline.TLP) ([]*newStatement, error) {
 	a = maps.Clone(a)
 	hasEnded := a.Text(schema.Traffic) == hotline.TrafficEnded.String() ||
 		casefile.PhraseIn(hotline.KindText, &hotline.Note{Text: a.Text(schema.Text)}) == hotline.TrafficEnded
