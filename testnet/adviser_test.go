@@ -23,7 +23,7 @@ func TestAdviserReadsOneCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	work, bin := t.TempDir(), t.TempDir()
-	check(t, builds.Programs(t.Context(), bin, "hotline", "hotlined", "hotline-audit"))
+	check(t, builds.BuildPrograms(t.Context(), bin, "hotline", "hotlined", "hotline-audit"))
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", filepath.Join(root, "testnet/testdata/adviser.sh"))

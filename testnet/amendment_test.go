@@ -74,7 +74,7 @@ func (a *amendment) traffic() (stop func()) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		for ctx := a.t.Context(); sleep.For(running, 300*time.Millisecond); {
+		for ctx := a.t.Context(); sleep.Sleep(running, 300*time.Millisecond); {
 			st, err := a.PrepareAlert(ctx, hotline.Priority)
 			if err == nil {
 				err = network.SubmitWithRetry(ctx, a.XA.Officer("O1"), st)

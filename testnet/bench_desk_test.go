@@ -83,7 +83,7 @@ func searchAsCommand(b *testing.B, o *network.Officer) {
 		b.Fatal(err)
 	}
 	defer s.Close()
-	query, err := s.Profile().ParseQuery(codebook.Open(codebook.English), "portal")
+	query, err := s.ParseQuery(codebook.Open(codebook.English), "portal")
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -247,7 +247,7 @@ func (d *deskClient) awaitIndex() {
 	book := codebook.Open(codebook.English)
 	for strings.Contains(d.get("/search?q=portal"), book.Say("search-reading")) ||
 		strings.Contains(d.get("/cases"), book.Text("console.cases-partial")) {
-		sleep.For(d.b.Context(), 2*time.Second)
+		sleep.Sleep(d.b.Context(), 2*time.Second)
 	}
 }
 

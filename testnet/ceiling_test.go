@@ -107,7 +107,7 @@ func TestCeilingStopsNoOutput(t *testing.T) {
 	t.Cleanup(func() { check(t, w.Close()) })
 	x := &team{xa: w.Party("XA"), xb: w.Party("XB"), program: filepath.Join(t.TempDir(), "hotline")}
 	check(t, w.Start(t.Context()))
-	check(t, builds.Programs(t.Context(), filepath.Dir(x.program), "hotline"))
+	check(t, builds.BuildPrograms(t.Context(), filepath.Dir(x.program), "hotline"))
 	check(t, w.Ready(t.Context()))
 
 	var cases []*takenBack

@@ -1,10 +1,9 @@
-package testnet_test
+package testnet
 
 import (
 	"flag"
 	"testing"
 
-	"example.org/hotline/testnet/crawl"
 	"example.org/hotline/testnet/long"
 )
 
@@ -16,5 +15,5 @@ var crawledPrograms = flag.String("crawl.programs", "", "directory with the prog
 func TestLabelFollowsTheWords(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds the programs, and runs daemons and desks")
-	crawl.Run(t, *crawledPrograms)
+	crawlLabels(t, *crawledPrograms)
 }

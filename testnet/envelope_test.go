@@ -21,7 +21,7 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 	t.Parallel() // mostly waits for elections
 	long.Test(t, "starts six processes and waits for elections")
 	bin := t.TempDir()
-	if err := builds.Programs(t.Context(), bin, "hotline", "hotline-audit"); err != nil {
+	if err := builds.BuildPrograms(t.Context(), bin, "hotline", "hotline-audit"); err != nil {
 		t.Fatal(err)
 	}
 	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: network.DemoTerms(), Relay: true})

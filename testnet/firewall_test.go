@@ -110,14 +110,14 @@ func rerunInNamespace(t *testing.T) {
 	long.Test(t, "starts processes in network namespaces")
 	_, noNft := exec.LookPath("nft")
 	_, noProxy := exec.LookPath("tinyproxy")
-	if err := errors.Join(netns.Available(), noNft, noProxy); err != nil {
+	if err := errors.Join(netns.NamespacesAvailable(), noNft, noProxy); err != nil {
 		if os.Getenv("HOTLINE_NAMESPACES_REQUIRED") != "" {
 			t.Fatal(err)
 		}
 		t.Skip(err)
 	}
 	program := filepath.Join(t.TempDir(), "hotline")
-	if err := builds.Programs(t.Context(), filepath.Dir(program), "hotline"); err != nil {
+	if err := builds.BuildPrograms(t.Context(), filepath.Dir(program), "hotline"); err != nil {
 		t.Fatal(err)
 	}
 	cmd := newNamespace(t, "internet").Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=5m")
@@ -130,7 +130,7 @@ func rerunInNamespace(t *testing.T) {
 }
 
 func newNamespace(t *testing.T, label string) *netns.Namespace {
-	ns, err := netns.New(label)
+	ns, err := netns.NewNamespace(label)
 	if err != nil {
 		t.Fatal(err)
 	}

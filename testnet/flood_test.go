@@ -56,8 +56,8 @@ func TestFloodFromManyStates(t *testing.T) {
 	old, current := t.TempDir(), t.TempDir()
 	programs := floodTrial{T: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	programs.must(builds.OfCommit(t.Context(), old, lastWithoutFloods, "testnet", "hotline"))
-	programs.must(builds.WithEdits(t.Context(), current, nil, "hotline"))
+	programs.must(builds.BuildCommit(t.Context(), old, lastWithoutFloods, "testnet", "hotline"))
+	programs.must(builds.BuildWithEdits(t.Context(), current, nil, "hotline"))
 	for name, play := range map[string]func(*floodTrial){"twelve": askTwelveStates, "forty": askFortyStates} {
 		t.Run(name, func(t *testing.T) {
 			f := programs

@@ -85,9 +85,9 @@ func startMixed(t *testing.T, suite uint64, terms hotline.Terms) *amendment {
 	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
 	a := &amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	a.must(builds.OfCommit(ctx, old, builds.LastRelease, "testnet", "hotline"))
+	a.must(builds.BuildCommit(ctx, old, builds.LastRelease, "testnet", "hotline"))
 	a.must(os.Mkdir(current, 0o700))
-	a.must(builds.WithEdits(ctx, current, nil, "hotline"))
+	a.must(builds.BuildWithEdits(ctx, current, nil, "hotline"))
 
 	begin := time.Now()
 	w, err := network.New(network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,

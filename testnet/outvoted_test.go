@@ -38,8 +38,8 @@ func TestOutvotedState(t *testing.T) {
 	old, current := t.TempDir(), t.TempDir()
 	programs := amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	programs.must(builds.OfCommit(t.Context(), old, release09, "testnet", "hotline"))
-	programs.must(builds.WithEdits(t.Context(), current, nil, "hotline"))
+	programs.must(builds.BuildCommit(t.Context(), old, release09, "testnet", "hotline"))
+	programs.must(builds.BuildWithEdits(t.Context(), current, nil, "hotline"))
 	t.Run("scripts", func(t *testing.T) { foundByScripts(t, programs) })
 	for _, c := range []struct {
 		name  string

@@ -77,7 +77,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	long.Test(t, "builds and runs a whole daemon")
 	dir := t.TempDir()
 	program := filepath.Join(dir, "hotlined")
-	if err := builds.Programs(t.Context(), dir, "hotlined"); err != nil {
+	if err := builds.BuildPrograms(t.Context(), dir, "hotlined"); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -110,7 +110,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(public, setup.DraftFile)); err == nil {
 			break
 		}
-		if !sleep.For(ctx, time.Second/10) {
+		if !sleep.Sleep(ctx, time.Second/10) {
 			t.Fatal("the partner begins no convention")
 		}
 	}
@@ -121,7 +121,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 		if len(r.Started) > 0 {
 			inVain++
 		}
-		if !sleep.For(ctx, time.Second) {
+		if !sleep.Sleep(ctx, time.Second) {
 			t.Fatal("the line to the partner never worked")
 		}
 	}
@@ -145,7 +145,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 				return
 			}
 		}
-		if !sleep.For(ctx, time.Second) {
+		if !sleep.Sleep(ctx, time.Second) {
 			t.Fatal("the partner acknowledges nothing")
 		}
 	}

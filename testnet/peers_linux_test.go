@@ -177,7 +177,7 @@ func awaitLines(t *testing.T, p *hotlinetest.Party, n hotline.Node, lines int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	for up := 0; up < lines; {
-		if !sleep.For(ctx, time.Second) {
+		if !sleep.Sleep(ctx, time.Second) {
 			t.Fatalf("%d lines are open", up)
 		}
 		if r, err := client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{}}); err == nil && r.Status != nil {

@@ -35,7 +35,7 @@ type plenary struct {
 
 func newPlenary(t *testing.T, parties int, suite uint64) *plenary {
 	p := &plenary{t: t, bin: t.TempDir()}
-	if err := builds.Programs(t.Context(), p.bin, "hotline", "hotline-audit"); err != nil {
+	if err := builds.BuildPrograms(t.Context(), p.bin, "hotline", "hotline-audit"); err != nil {
 		t.Fatal(err)
 	}
 	terms, _ := hotline.Profile("standard")
@@ -197,7 +197,7 @@ func (p *plenary) recount(id string) *hotline.Count {
 	var desk struct{ Count *hotline.Count }
 	p.must(json.Unmarshal([]byte(p.run("XA-A1", "question", "show", id, "--json")), &desk))
 	outputs := []string{p.run("", "question", "dossier", "--json")}
-	if cmd := verifier.Command(p.t, "..", "question", filepath.Join(p.Dir, "dossier"), "--json"); cmd != nil {
+	if cmd := verifier.VerifierCommand(p.t, "..", "question", filepath.Join(p.Dir, "dossier"), "--json"); cmd != nil {
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			p.t.Fatalf("the other verifier: %v\n%s", err, out)

@@ -46,7 +46,7 @@ func TestResponseTeam(t *testing.T) {
 	x := &team{xa: w.Party("XA"), xb: w.Party("XB"), program: filepath.Join(t.TempDir(), "hotline")}
 	x.reader = x.xb.Officer("P1").Home
 	check(t, w.Start(t.Context()))
-	check(t, builds.Programs(t.Context(), filepath.Dir(x.program), "hotline"))
+	check(t, builds.BuildPrograms(t.Context(), filepath.Dir(x.program), "hotline"))
 	check(t, w.Ready(t.Context()))
 
 	t.Run("the program of the guide", x.checkGuide)
@@ -117,7 +117,7 @@ func eventually(t *testing.T, done func() error) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	for err := done(); err != nil; err = done() {
-		if !sleep.For(ctx, 50*time.Millisecond) {
+		if !sleep.Sleep(ctx, 50*time.Millisecond) {
 			t.Fatal(err)
 		}
 	}

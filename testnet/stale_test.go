@@ -37,7 +37,7 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	}
 	if program == "" {
 		program = filepath.Join(t.TempDir(), "hotline")
-		check(t, builds.Programs(t.Context(), filepath.Dir(program), "hotline"))
+		check(t, builds.BuildPrograms(t.Context(), filepath.Dir(program), "hotline"))
 	}
 	w, err := network.New(options)
 	check(t, err)

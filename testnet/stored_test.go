@@ -36,8 +36,8 @@ func TestStoredDataOfTheLastRelease(t *testing.T) {
 	}
 	dir := t.TempDir()
 	old, current := programs{t, t.TempDir(), dir}, programs{t, t.TempDir(), dir}
-	old.must(builds.OfCommit(t.Context(), old.bin, builds.LastRelease, "testnet", "hotline", "hotlined", "hotline-audit"))
-	current.must(builds.Programs(t.Context(), current.bin, "hotline", "hotlined", "hotline-audit"))
+	old.must(builds.BuildCommit(t.Context(), old.bin, builds.LastRelease, "testnet", "hotline", "hotlined", "hotline-audit"))
+	current.must(builds.BuildPrograms(t.Context(), current.bin, "hotline", "hotlined", "hotline-audit"))
 
 	s := store(old)
 	t.Log("the exports and the dossier")
@@ -238,7 +238,7 @@ func (p programs) until(done func() error) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
 	defer cancel()
 	for err := done(); err != nil; err = done() {
-		if !sleep.For(ctx, 200*time.Millisecond) {
+		if !sleep.Sleep(ctx, 200*time.Millisecond) {
 			p.t.Fatal(err)
 		}
 	}

@@ -207,7 +207,7 @@ func checkAbuseReport(t *testing.T, w *network.Network, r *report, party string)
 	if err := errors.Join(errText, errFeed, json.NewDecoder(bytes.NewReader(feed)).Decode(&line)); err != nil {
 		t.Fatal(err)
 	}
-	got := xarftest.ParseAndValidate(t, text)[0]
+	got := xarftest.ValidateXARF(t, text)[0]
 	millis := line.Time[:len("2006-01-02T15:04:05.000")] + "Z"
 	if got["source_identifier"] != line.Source || got["source_port"] != line.Port || got["timestamp"] != millis {
 		t.Errorf("the report lacks source, port or time of %+v: %s", line, text)

@@ -17,7 +17,7 @@ import (
 func otherVerifier(t *testing.T, r *report) {
 	t.Helper()
 	for _, p := range r.Parties {
-		if cmd := verifier.Command(t, "..", "export", p.Export, "--json"); cmd != nil {
+		if cmd := verifier.VerifierCommand(t, "..", "export", p.Export, "--json"); cmd != nil {
 			judgeExport(t, cmd, r, p.Party, p.Root)
 		}
 	}

@@ -61,7 +61,7 @@ func newRootCmd(code *int) *cobra.Command {
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.AddCommand(newReplayCmd(code), newVerdictsCmd(code), newCrossCmd(code), newQuestionCmd(code),
 		newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code),
-		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.Command("1"))
+		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.ManCommand("1"))
 	addHelp(root)
 	help.CompleteFlags(root, map[string][]string{"lang": hotline.Strings(codebook.Languages),
 		"what": render.Tables, "withhold": {"observations", "text", "both"}})

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -125,7 +126,7 @@ func TestWatchTellsTheFactsOfAnAutomaticAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
 		alert, _, result := automatic(t, a)
-		says, err := view.OpenBody(alert, result.Body, result.Blind)
+		says, err := history.OpenBody(alert, result.Body, result.Blind)
 		if err != nil {
 			t.Fatal(err)
 		}

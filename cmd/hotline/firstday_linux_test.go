@@ -195,7 +195,7 @@ func TestLoginFollowsTheProgram(t *testing.T) {
 func TestFirstDayLeavesNoSealingKey(t *testing.T) {
 	quick.Omit(t, "passphrases at their full cost")
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
-	folder, home := onStick(t, startParties(t, 2).Party("XA").Officer("O1")), t.TempDir()
+	folder, homeDir := onStick(t, startParties(t, 2).Party("XA").Officer("O1")), t.TempDir()
 	settings, err := os.ReadFile(filepath.Join(folder, profile.SettingsFile))
 	must(t, err)
 	settings = append(settings, "sealing = 'sealing.key'\nsealing_passphrase = 'file:passphrase'\n"...)
@@ -205,10 +205,10 @@ func TestFirstDayLeavesNoSealingKey(t *testing.T) {
 	for _, name := range secrets {
 		must(t, os.WriteFile(filepath.Join(folder, name), []byte(name), 0o600))
 	}
-	must(t, playFirstDay(t, folder, home, "y\ny\nn\nn\n", network.Passphrase, chosenPassphrase, chosenPassphrase))
+	must(t, playFirstDay(t, folder, homeDir, "y\ny\nn\nn\n", network.Passphrase, chosenPassphrase, chosenPassphrase))
 	for _, name := range secrets {
 		_, onStick := os.Stat(filepath.Join(folder, name))
-		_, atHome := os.Stat(filepath.Join(home, name))
+		_, atHome := os.Stat(filepath.Join(homeDir, name))
 		if !errors.Is(onStick, fs.ErrNotExist) || atHome != nil {
 			t.Errorf("%s: on the stick: %v; at home: %v", name, onStick, atHome)
 		}

@@ -64,7 +64,7 @@ func TestHelpBeginsWithTheDailyCommands(t *testing.T) {
 // Promise: the full list, completion and the man pages have every command.
 func TestNoCommandIsHidden(t *testing.T) {
 	all, completed, pages := printedBy(t, "help", "commands"), "\n"+printedBy(t, "__complete", ""), t.TempDir()
-	if err := manual.Write(newRootCmd(), "1", pages); err != nil {
+	if err := manual.WriteManPages(newRootCmd(), "1", pages); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range newRootCmd().Commands() {

@@ -16,10 +16,10 @@ import (
 )
 
 // writeProfile makes the home of an officer for the convention with a number.
-func writeProfile(t *testing.T, home, name string, convention int, more string) {
-	must(t, os.MkdirAll(home, 0o700))
+func writeProfile(t *testing.T, homeDir, name string, convention int, more string) {
+	must(t, os.MkdirAll(homeDir, 0o700))
 	text := fmt.Sprintf("party = 'XA'\nofficer = '%s'\nkey = 'k'\ndocuments = 'd'\nconvention = '%064d'\n", name, convention)
-	must(t, os.WriteFile(filepath.Join(home, profile.SettingsFile), []byte(text+more), 0o600))
+	must(t, os.WriteFile(filepath.Join(homeDir, profile.SettingsFile), []byte(text+more), 0o600))
 }
 
 func writeLoginFiles(t *testing.T, files []firstday.LoginFile) {

@@ -15,7 +15,7 @@ func newManCmd(a *cli.App) *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := args[0]
-			if err := manual.Write(cmd.Root(), "1", dir); err != nil {
+			if err := manual.WriteManPages(cmd.Root(), "1", dir); err != nil {
 				return err
 			}
 			return a.PrintJSONOrTextf(map[string]string{"dir": dir}, "man pages are in %s\n", dir)

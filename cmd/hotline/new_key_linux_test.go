@@ -116,29 +116,29 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 		}
 	}
 	const second, no = "five other words than before", "n\nn\nn\n"
-	oldFolder, home := onStick(t, liaison), t.TempDir()
-	must(t, playFirstDay(t, oldFolder, home, no, network.Passphrase, chosenPassphrase, chosenPassphrase))
+	oldFolder, homeDir := onStick(t, liaison), t.TempDir()
+	must(t, playFirstDay(t, oldFolder, homeDir, no, network.Passphrase, chosenPassphrase, chosenPassphrase))
 	form := url.Values{"do": {"keep"}, "to": {"XB"}, "text": {"Half a sent"}}
 	var keyOfCopies [32]byte // seals the statements that wait for a receipt
-	atDesk(t, home, chosenPassphrase, form, func(s *officer.Session, _ string) bool {
+	atDesk(t, homeDir, chosenPassphrase, form, func(s *officer.Session, _ string) bool {
 		candidates, err := s.Log().KeysOfKept(t.Context())
 		must(t, err)
 		keyOfCopies = candidates[0]
 		leaveUnsentList(t, s)
-		sealed, _ := filepath.Glob(filepath.Join(home, "unsent", "*.json"))
+		sealed, _ := filepath.Glob(filepath.Join(homeDir, "unsent", "*.json"))
 		return len(sealed) > 0
 	})
-	profile := filepath.Join(home, profile.SettingsFile)
-	settings := contentsOf(t, home)[profile] + "[mobile] # mine\nkey = 'site.key'\n"
+	profile := filepath.Join(homeDir, profile.SettingsFile)
+	settings := contentsOf(t, homeDir)[profile] + "[mobile] # mine\nkey = 'site.key'\n"
 	must(t, os.WriteFile(profile, []byte(settings), 0o600))
-	before := contentsOf(t, home)
+	before := contentsOf(t, homeDir)
 	wantRefusal := func(folder string, code hotline.Code, secrets ...string) {
 		t.Helper()
-		was := contentsOf(t, home)
-		if err := playFirstDay(t, folder, home, no, secrets...); err == nil || code != "" && fault.Explain(err).Code != string(code) {
+		was := contentsOf(t, homeDir)
+		if err := playFirstDay(t, folder, homeDir, no, secrets...); err == nil || code != "" && fault.Explain(err).Code != string(code) {
 			t.Errorf("%v, want %s", err, code)
 		}
-		if !maps.Equal(was, contentsOf(t, home)) {
+		if !maps.Equal(was, contentsOf(t, homeDir)) {
 			t.Error("a refusal has changed the home")
 		}
 	}
@@ -153,13 +153,13 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 	run("documents", "import", directory)
 	wantRefusal(newFolder, "", secrets[:2]...)
 
-	must(t, playFirstDay(t, newFolder, home, no, secrets...))
+	must(t, playFirstDay(t, newFolder, homeDir, no, secrets...))
 	must(t, os.WriteFile(profile, []byte(settings), 0o600)) // as if the power had failed before the last step
-	must(t, playFirstDay(t, newFolder, home, no, secrets...))
-	must(t, playFirstDay(t, newFolder, home, no, second))
+	must(t, playFirstDay(t, newFolder, homeDir, no, secrets...))
+	must(t, playFirstDay(t, newFolder, homeDir, no, second))
 	wantRefusal(oldFolder, hotline.CodeDuplicate, secrets...)
 
-	after := contentsOf(t, home)
+	after := contentsOf(t, homeDir)
 	for path, content := range before {
 		isNote := filepath.Base(path) == "documents.accepted" // it names the newest directory
 		if path != profile && !isNote && after[path] != content {
@@ -170,7 +170,7 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 		t.Errorf("the settings have become:\n%s", after[profile])
 	}
 	must(t, os.WriteFile(profile, []byte(strings.Split(after[profile], "[mobile]")[0]), 0o600))
-	atDesk(t, home, second, nil, func(s *officer.Session, page string) bool {
+	atDesk(t, homeDir, second, nil, func(s *officer.Session, page string) bool {
 		lists, err := flood.Unsent(t.Context(), s)
 		if err != nil || len(lists) != 1 || lists[0].Err != nil {
 			t.Errorf("the unsent lists are %+v: %v", lists, err)

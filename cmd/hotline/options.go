@@ -29,7 +29,7 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		}
 		isOfForm := f.Name != schema.Until || cmd.Name() == hotline.KindAdvanceNotice.String() // other verbs have an --until
 		isEnd := isOfForm && schema.ByFlag(f.Name).IsEnd
-		if isEnd && dayonly.Date(f.Value.String()) != "" {
+		if isEnd && dayonly.DateOnly(f.Value.String()) != "" {
 			return // the form must see it as typed, because it means the end of that day
 		}
 		if err := normalizeFlagValue(f, canonicalize, stdin, warnings, signing.RefusesContentLater(cmd)); err != nil {

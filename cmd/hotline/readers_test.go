@@ -58,7 +58,7 @@ func TestRefusalEndsTheWaitForAFile(t *testing.T) {
 			return nil
 		}
 	}))
-	err = s.Reader().AwaitFile(ctx, st.ID.String())
+	err = s.Courier().AwaitFile(ctx, st.ID.String())
 	if ctx.Err() != nil || len(refusals) > 0 || fault.Explain(err).Code != string(hotline.CodeDenied) {
 		t.Errorf("the wait ends with %v, and %d refusals are left", err, len(refusals))
 	}

@@ -20,8 +20,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
 )
@@ -287,7 +287,7 @@ func bodyLabels(typ reflect.Type, into map[string]bool) {
 // and a line is never cut inside one.
 func TestColumns(t *testing.T) {
 	for text, want := range map[string]int{"": 0, "FLASH": 5, "特提": 4, "е\u0301": 1, "\u2068XA\u2069": 2, "тревога": 7, "，": 2} {
-		if got := view.Width(text); got != want {
+		if got := prose.Width(text); got != want {
 			t.Errorf("%q takes %d columns, want %d", text, got, want)
 		}
 	}
@@ -296,7 +296,7 @@ func TestColumns(t *testing.T) {
 		n    int
 		want string
 	}{{"特提x", 3, "特"}, {"特提x", 4, "特提"}, {"abc", 3, "abc"}, {"abc", 0, ""}, {"приём", 3, "при"}} {
-		if got := view.Cut(c.text, c.n); got != c.want {
+		if got := prose.Cut(c.text, c.n); got != c.want {
 			t.Errorf("%q cut to %d is %q, want %q", c.text, c.n, got, c.want)
 		}
 	}

@@ -15,14 +15,14 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/testnet/desktest"
 )
 
@@ -258,7 +258,7 @@ func TestHitOfASensorWhoseClockIsAheadHasItsT0Now(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := m.Detected; got > s.Time() || name == "before" && got != first {
-			t.Errorf("%s: T0 is %s, the hit of %s", name, view.Clock(got), view.Clock(first))
+			t.Errorf("%s: T0 is %s, the hit of %s", name, prose.Clock(got), prose.Clock(first))
 		}
 	}
 }
@@ -330,7 +330,7 @@ func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 	if err := s.Update(t.Context()); hotline.CodeOf(err) != hotline.CodeBadSignature {
 		t.Errorf("%v", err)
 	}
-	if kept, err := filepath.Glob(filepath.Join(s.Home, "*"+ceremony.DocumentExt)); err != nil ||
+	if kept, err := filepath.Glob(filepath.Join(s.Home, "*"+chain.Ext)); err != nil ||
 		len(kept) != 0 || s.Documents.Directory("XB").Number != 1 {
 		t.Errorf("kept %v, %v", kept, err)
 	}

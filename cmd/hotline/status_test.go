@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/node/page"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
@@ -129,7 +130,7 @@ func TestTextOfOthersBeginsNoLine(t *testing.T) {
 				p.WriteBody(&hotline.Inquiry{Indicators: []string{said}})
 				p.WriteBody(&hotline.Note{Language: "en", Text: said + "\n" + said})
 				for line := range strings.Lines(out.String()) {
-					if n := view.Width(strings.TrimRight(line, "\n")); n >= terminal ||
+					if n := prose.Width(strings.TrimRight(line, "\n")); n >= terminal ||
 						!strings.HasPrefix(line, "  ") || strings.Contains(line, "\t") {
 						t.Fatalf("%s, %d of %d columns: %q", l, n, terminal, line)
 					}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -25,16 +24,16 @@ type exitCode int
 func (c exitCode) Error() string { return fmt.Sprintf("exit code %d", int(c)) }
 
 func newProbeCmd() *cobra.Command {
-	return &cobra.Command{Use: service.ProbeCommand, Hidden: true, Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return service.Probe(c.InOrStdin(), c.OutOrStdout()) }}
+	return &cobra.Command{Use: probeCommand, Hidden: true, Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return probeService(c.InOrStdin(), c.OutOrStdout()) }}
 }
 
 // serviceRun is one command that is to run as the service.
 type serviceRun struct {
 	args  []string
-	needs func(cfg *config.Config, folder string) []service.Need
+	needs func(cfg *config.Config, folder string) []serviceNeed
 	// needsAfterFailure, if set, returns further needs that the failed command's output shows.
-	needsAfterFailure func(output string) []service.Need
+	needsAfterFailure func(output string) []serviceNeed
 }
 
 // runAsService runs a command as the service of the node whose configuration is at path, and prints
@@ -42,18 +41,18 @@ type serviceRun struct {
 func (l systemdLayout) runAsService(c *cobra.Command, cfg *config.Config, path string, r serviceRun) (done bool, err error) {
 	path, err = filepath.Abs(path)
 	folder := filepath.Dir(path)
-	if err != nil || service.Inside() || filepath.Dir(folder) != filepath.Dir(l.config) {
+	if err != nil || insideService() || filepath.Dir(folder) != filepath.Dir(l.config) {
 		return false, nil
 	}
 	ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	out := c.OutOrStdout()
-	var lacks service.Lacks
-	unit, err := service.Load(ctx, filepath.Base(folder))
+	var lacks serviceLacks
+	unit, err := loadUnit(ctx, filepath.Base(folder))
 	if err == nil {
 		lacks, err = unit.Lacks(ctx, r.needs(cfg, folder))
 	}
-	if errors.Is(err, service.ErrUnavailable) {
+	if errors.Is(err, errNoService) {
 		fmt.Fprintf(out, "note: %v. The results hold for this shell only\n", err)
 		for _, n := range credentialNeeds(secretsOf(cfg), folder) {
 			if name := filepath.Base(n.Path); name != "passphrase" { // which the packaged unit loads
@@ -70,7 +69,7 @@ func (l systemdLayout) runAsService(c *cobra.Command, cfg *config.Config, path s
 	var output cappedBuffer
 	code, err := unit.Run(ctx, nil, io.MultiWriter(out, &output), c.ErrOrStderr(), append([]string{"--config", path}, r.args...)...)
 	if err == nil && code != exitOK && r.needsAfterFailure != nil {
-		var more service.Lacks
+		var more serviceLacks
 		more, err = unit.Lacks(ctx, r.needsAfterFailure(output.String()))
 		lacks = append(lacks, more...)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
@@ -106,7 +107,7 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		}
 	}
 	slices.SortStableFunc(list, func(a, b ceremony.Gathered) int {
-		return ceremony.CompareDocuments(a.Statement, b.Statement)
+		return chain.Compare(a.Statement, b.Statement)
 	})
 	known, err := node.OpenDocuments(cfg)
 	if err != nil { // a running node takes a document even if its folder is damaged
@@ -244,7 +245,7 @@ func retryUntilAcceptedOrRefused(ctx context.Context, handIn func(context.Contex
 		attempt, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 		err := handIn(attempt)
 		cancel()
-		if !isOutcomeUnknown(err) || !sleep.For(ctx, hotline.DeskRetry) {
+		if !isOutcomeUnknown(err) || !sleep.Sleep(ctx, hotline.DeskRetry) {
 			return err
 		}
 	}

@@ -26,7 +26,6 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
@@ -112,7 +111,7 @@ func newRootCmd() *cobra.Command {
 				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newAddressCmd(&path), newRecoverCmd(&path),
-		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), newReloadCmd(&path), manual.Command("8"),
+		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), newReloadCmd(&path), manual.ManCommand("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)
@@ -137,7 +136,7 @@ func newCheckCmd(path *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if !service.Inside() {
+			if !insideService() {
 				printWarnings(c.OutOrStdout(), packaged.warningsOfCopy(cfg, file))
 				packaged.warnAboutServiceAccess(c.OutOrStdout(), cfg, file)
 				warnAboutOpenSecrets(c.OutOrStdout(), cfg, file)

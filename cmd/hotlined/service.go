@@ -13,7 +13,6 @@ import (
 	"strings"
 	"syscall"
 
-	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
@@ -139,7 +138,7 @@ func isFileMissing(path string) bool {
 // in the configuration's folder, where the systemd unit also finds it. Under systemd it changes
 // nothing.
 func redirectCredentialsToFiles(cfg *config.Config, configPath string) error {
-	if os.Getenv("CREDENTIALS_DIRECTORY") != "" || service.Inside() {
+	if os.Getenv("CREDENTIALS_DIRECTORY") != "" || insideService() {
 		return nil
 	}
 	for _, secret := range secretsOf(cfg) {

@@ -17,7 +17,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
@@ -41,7 +40,7 @@ func newTestPageCmd(path *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if !service.Inside() {
+			if !insideService() {
 				printWarnings(c.OutOrStdout(), packaged.warningsOfCopy(cfg, file))
 			}
 			// The test opens no key, so the systemd credential with the passphrase need not exist.
@@ -222,7 +221,7 @@ func endTestIncidents(ctx context.Context, out io.Writer, channels *page.Pager, 
 	if len(list) > 0 {
 		tty.OutliveReader() // Ctrl-C may end the reader of our output too
 		fmt.Fprintln(out, "the on-call service rings whoever is on call there: its incident ends in a minute, or with Ctrl-C")
-		sleep.For(ctx, time.Minute)
+		sleep.Sleep(ctx, time.Minute)
 	}
 	for _, n := range list {
 		n.Event = page.Over

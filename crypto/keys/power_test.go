@@ -13,7 +13,7 @@ import (
 // Replace has returned. A sync that fails is reported.
 func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	path := filepath.Join(disk.Dir, "key")
 	for _, c := range []struct {
 		before powercut.Image
@@ -43,7 +43,7 @@ func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 // Promise: a power cut does not lose a file together with the new folders that hold it.
 func TestNewFoldersSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "party", "group")
 	write := func() error {
 		return errors.Join(MkdirAll(dir, 0o700), Write(filepath.Join(dir, "key"), []byte("new")))
@@ -64,7 +64,7 @@ func TestNewFoldersSurviveAPowerCut(t *testing.T) {
 // Promise: on a medium without hard links the copy is synced, or else removed.
 func TestCopyInPlaceOfALinkIsSynced(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	path := filepath.Join(disk.Dir, "key")
 	disk.FailEachSync(func() func() error {
 		return func() error {

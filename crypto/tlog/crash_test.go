@@ -102,7 +102,7 @@ func drawLuck(t *rapid.T) powercut.Luck {
 // leave their unsynced changes to the next one.
 func TestLossOfPower(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	rapid.Check(t, func(t *rapid.T) {
 		disk.Restart(nil)
 		var history [][]byte // the allowed contents
@@ -185,7 +185,7 @@ func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	t.Parallel()
 	const size = 1100
 	files := snapshot(t, storeOf(t, size))
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	mustBeDurable := func() {
 		t.Helper()

@@ -35,7 +35,7 @@ func TestPowerCutBeforeEachSync(t *testing.T) {
 	t.Parallel()
 	ref := newReference(t, 520)
 	files := snapshot(t, storeOf(t, 300))
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	for _, step := range powerSteps {
 		restore(t, dir, files)
@@ -64,7 +64,7 @@ func TestPowerCutBeforeEachSync(t *testing.T) {
 func TestFailedSyncIsReported(t *testing.T) {
 	t.Parallel()
 	files := snapshot(t, storeOf(t, 300))
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	for _, step := range powerSteps {
 		restore(t, dir, files)
@@ -85,7 +85,7 @@ func TestFailedSyncIsReported(t *testing.T) {
 // synced.
 func TestOpenMakesItsEntriesDurable(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	s := openStore(t, dir)
 	appendRange(t, s, 0, 300)
@@ -99,7 +99,7 @@ func TestOpenMakesItsEntriesDurable(t *testing.T) {
 // writes two tiles itself instead of 256,000 entries.
 func TestSyncCoversEachFolderOfTiles(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	tiles := []string{tilePath(0, 1999, tileWidth), tilePath(0, 2000, tileWidth)}
 	for _, tile := range tiles {
 		writeFile(t, filepath.Join(disk.Dir, tile), []byte(tile))
@@ -119,7 +119,7 @@ func TestSyncCoversEachFolderOfTiles(t *testing.T) {
 // Promise: after Finish, all of an archive below its folder tile is durable.
 func TestFinishedArchiveSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	write := func() error {
 		w := NewArchiveWriter(disk.Dir)
 		for i := range 300 {

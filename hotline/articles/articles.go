@@ -21,9 +21,9 @@ type Article struct {
 	Text   string `json:"text"`
 }
 
-// Of returns all that a version agrees, in the language of b, except what Heading says.
+// Articles returns all that a version agrees, in the language of b, except what ConventionHeading says.
 // Changes compares these texts, so every signed field must show in them, and exactly.
-func Of(b *codebook.Book, c *hotline.Convention) []Article {
+func Articles(b *codebook.Book, c *hotline.Convention) []Article {
 	w, t := &articleWriter{book: b}, &c.Terms
 	w.add("name", "name", c.Name, "suite", fmt.Sprint(c.Suite), "profile", t.Profile)
 	w.add("members")
@@ -64,8 +64,8 @@ func Of(b *codebook.Book, c *hotline.Convention) []Article {
 	return w.list
 }
 
-// Heading says which version c is, and from when it is in force.
-func Heading(b *codebook.Book, c *hotline.Convention) string {
+// ConventionHeading says which version c is, and from when it is in force.
+func ConventionHeading(b *codebook.Book, c *hotline.Convention) string {
 	var validFrom time.Time // a draft may have none yet
 	if c.ValidFrom != 0 {
 		validFrom = c.ValidFrom.Std()
@@ -74,12 +74,12 @@ func Heading(b *codebook.Book, c *hotline.Convention) string {
 		"time", validFrom.Format("2006-01-02 15:04:05 UTC"))
 }
 
-// Changes returns a sentence for each article that differs between two versions, or one which says
+// ChangedArticles returns a sentence for each article that differs between two versions, or one which says
 // that none does.
-func Changes(b *codebook.Book, previous, next *hotline.Convention) (list []string) {
-	w, before := &articleWriter{book: b}, Of(b, previous)
+func ChangedArticles(b *codebook.Book, previous, next *hotline.Convention) (list []string) {
+	w, before := &articleWriter{book: b}, Articles(b, previous)
 	say := func(name string, x Article) { list = append(list, w.text(name, "number", x.Number, "text", x.Text)) }
-	for _, x := range Of(b, next) {
+	for _, x := range Articles(b, next) {
 		i := slices.IndexFunc(before, func(y Article) bool { return y.Number == x.Number })
 		if i < 0 {
 			say("added", x)

@@ -15,7 +15,7 @@ func TestLongManifestTakesNoMemory(t *testing.T) {
 	for i := range int64(4_000_000) {
 		said = append(strconv.AppendInt(append(said, "0  "...), i+1, 36), '\n')
 	}
-	greedy.Within(t, "manifest", func() {
+	greedy.AllocatesWithin(t, "manifest", func() {
 		if name := export.FirstDifferingFile(string(said), "0  1\n"); name != "10" {
 			t.Errorf("names %q", name)
 		}

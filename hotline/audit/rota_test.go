@@ -30,13 +30,13 @@ func TestDossierHoldsNoRotaOfAnOutsider(t *testing.T) {
 	q := a.askToStop("XB")
 	c.stops(a)
 	out, sum := dossierOf(t, *q.InCase(), w.exports())
-	if sum.Exports != 2 || sum.LeftOut != "XC-1" || sum.Rotas != "XA" || sum.RotasUntil != human.Day(until) {
+	if sum.Exports != 2 || sum.LeftOut != "XC-1" || sum.Rotas != "XA" || sum.RotasUntil != human.FormatDay(until) {
 		t.Errorf("%+v", sum)
 	}
 	if manifest := string(mustRead(t, out, export.FileManifest)); strings.Contains(manifest, "XC") {
 		t.Errorf("the dossier has a file of XC:\n%s", manifest)
 	}
-	wantText(t, string(mustRead(t, out, "README.txt")), "rota of XA until "+human.Day(until))
+	wantText(t, string(mustRead(t, out, "README.txt")), "rota of XA until "+human.FormatDay(until))
 	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || checked.Reworded != "" {
 		t.Errorf("%+v, %v", checked, err)
 	}

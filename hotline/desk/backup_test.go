@@ -46,7 +46,7 @@ func TestBackupSurvivesAPowerCut(t *testing.T) {
 	defer c.Close()
 	for _, dir := range []string{"backup", "new/folders/backup"} {
 		t.Run(dir, func(t *testing.T) {
-			disk := powercut.Watch(t)
+			disk := powercut.WatchDisk(t)
 			backUp := func() error {
 				_, err := c.Backup(t.Context(), filepath.Join(disk.Dir, dir), log.Public(), map[string][]byte{"XA.cbor": {1}})
 				return err

@@ -44,11 +44,11 @@ type Node struct {
 // Client sends requests to any node of a group. It keeps one connection. When the connection ends,
 // it dials the nodes again, beginning with the one that answered last. Client is safe for
 // concurrent use.
-type Client struct{ transport transport }
+type Client struct{ transport carrier }
 
-// transport carries the requests of a Client. As an interface it also keeps quic-go's generic types
+// carrier carries the requests of a Client. As an interface it also keeps quic-go's generic types
 // out of Client, or every package that uses one would compile their methods again.
-type transport interface {
+type carrier interface {
 	// do and stream are Client.Do and Client.Stream without the answers of an act.
 	do(ctx context.Context, req *Request) (*Reply, error)
 	stream(ctx context.Context, req *Request, fn func(*Reply) error) error

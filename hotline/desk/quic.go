@@ -86,10 +86,10 @@ func openSocket(d Dialer) (*socket, error) {
 		dialer.NoUDP = err
 		return &socket{dialer: dialer}, nil
 	}
-	transport := Transport(udp)
-	dialer := paths.NewDialer(transport, d.Proxy)
+	tr := Transport(udp)
+	dialer := paths.NewDialer(tr, d.Proxy)
 	dialer.UDPOnly = d.Network != nil
-	return &socket{udp, transport, dialer}, nil
+	return &socket{udp, tr, dialer}, nil
 }
 
 // Transport returns a QUIC transport for a socket. It turns off quic-go's warning about small

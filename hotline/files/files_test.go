@@ -111,7 +111,7 @@ func TestDamagedFileComesAgain(t *testing.T) {
 // Promise: a file that Add has completed survives a power cut, and no cut leaves a part of it under
 // the name of the whole.
 func TestCompleteFileSurvivesAPowerCut(t *testing.T) {
-	disk, content := powercut.Watch(t), []byte("0123456789")
+	disk, content := powercut.WatchDisk(t), []byte("0123456789")
 	f, name := Open(disk.Dir+"/files"), hotline.ID(sha256.Sum256(content))
 	add := func() error {
 		_, err := f.Add(name, uint64(len(content)), 0, content)

@@ -12,27 +12,27 @@ import (
 	"os"
 )
 
-// ErrGone means that a name no longer leads to the file that the process has open.
-var ErrGone = errors.New("was removed or replaced while in use")
+// ErrFileGone means that a name no longer leads to the file that the process has open.
+var ErrFileGone = errors.New("was removed or replaced while in use")
 
-// File is a file or directory, and the name under which it was found.
-type File struct {
+// NotedFile is a file or directory, and the name under which it was found.
+type NotedFile struct {
 	name string
 	info fs.FileInfo
 }
 
-// Note notes to which file a name leads. The caller must have that file open, or the system could
+// NoteFile notes to which file a name leads. The caller must have that file open, or the system could
 // give its identity to another.
-func Note(name string) (File, error) {
+func NoteFile(name string) (NotedFile, error) {
 	info, err := os.Stat(name)
-	return File{name, info}, err
+	return NotedFile{name, info}, err
 }
 
 // Check returns an error unless the name still leads to the same file.
-func (f File) Check() error {
+func (f NotedFile) Check() error {
 	now, err := os.Stat(f.name)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(f.info, now) {
-		return fmt.Errorf("%s %w: put the data directory back, or replace this node", f.name, ErrGone)
+		return fmt.Errorf("%s %w: put the data directory back, or replace this node", f.name, ErrFileGone)
 	}
 	return err
 }

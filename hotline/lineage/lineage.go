@@ -18,11 +18,11 @@ type Replacement struct {
 	By      []hotline.Party // the other parties that signed it
 }
 
-// Last returns the newest replacement of the root key of p. If the new key has since signed an
-// ordinary change to yet another key, Last still returns the replacement, because that later key is
+// LastReplacement returns the newest replacement of the root key of p. If the new key has since signed an
+// ordinary change to yet another key, LastReplacement still returns the replacement, because that later key is
 // no more trustworthy than the one that signed for it. versions must be verified, and begin with
 // version 1.
-func Last(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
+func LastReplacement(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
 	for i, c := range slices.Backward(versions) {
 		if changed, _ := c.RootChange(p, versions[:i], nil); !changed {
 			continue
@@ -45,10 +45,10 @@ func Last(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
 	return Replacement{}
 }
 
-// OfDirectory returns the replacement that brought in the root key which signed d, or a predecessor
+// ReplacementOfDirectory returns the replacement that brought in the root key which signed d, or a predecessor
 // of that key.
-func OfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirectory) Replacement {
-	newest := Last(versions, d.Party)
+func ReplacementOfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirectory) Replacement {
+	newest := LastReplacement(versions, d.Party)
 	if newest.Version == 0 {
 		return newest
 	}
@@ -59,18 +59,18 @@ func OfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirector
 	// The version in a directory's header is only its signer's claim, so look for the key itself.
 	for i, c := range slices.Backward(versions) {
 		if m := c.Member(d.Party); m != nil && slices.Contains(st.Header.Authors, m.Root.ID()) {
-			return Last(versions[:i+1], d.Party)
+			return LastReplacement(versions[:i+1], d.Party)
 		}
 	}
 	return newest
 }
 
-// Any reports whether the root key of any party was ever replaced.
-func Any(versions []*hotline.SignedConvention) bool {
+// HasReplacement reports whether the root key of any party was ever replaced.
+func HasReplacement(versions []*hotline.SignedConvention) bool {
 	for i, c := range versions {
 		for _, m := range c.Parties {
 			changed, _ := c.RootChange(m.Party, versions[:i], nil)
-			if changed && Last(versions[:i+1], m.Party).Version != 0 {
+			if changed && LastReplacement(versions[:i+1], m.Party).Version != 0 {
 				return true
 			}
 		}

@@ -149,8 +149,8 @@ func (c *peerConn) ask(ctx context.Context, q *Question, frame []byte) (*Answer,
 		return nil, err
 	}
 	if isAwaited(q) {
-		shaper.Of(c.conn).BeginExchange()
-		defer shaper.Of(c.conn).EndExchange(true)
+		shaper.Shaped(c.conn).BeginExchange()
+		defer shaper.Shaped(c.conn).EndExchange(true)
 	}
 	a, err := sendQuestion(ctx, c.conn, frame, trafficClassOf(q))
 	if errors.Is(err, ErrAnswer) {
@@ -177,7 +177,7 @@ func (l *Line) checkMayLeave(ctx context.Context, q *Question) error {
 func patienceWith(conn *quic.Conn) func() time.Duration {
 	before := conn.ConnectionStats().PacketsReceived
 	return func() time.Duration {
-		now, line := conn.ConnectionStats(), shaper.Of(conn)
+		now, line := conn.ConnectionStats(), shaper.Shaped(conn)
 		if now.PacketsReceived == before {
 			return SilentFirst + 3*now.SmoothedRTT + line.TransmissionTime(longestHello)
 		}

@@ -259,7 +259,7 @@ func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bo
 	}
 	for _, t := range l.peers[to].paths {
 		if conns := t.readyConns(false); len(conns) > 0 {
-			if needs := shaper.Of(conns[0].conn).TransmissionTime(bytes); !ok || needs < d {
+			if needs := shaper.Shaped(conns[0].conn).TransmissionTime(bytes); !ok || needs < d {
 				d, ok = needs, true
 			}
 		}
@@ -296,7 +296,7 @@ func (l *Line) Greet(to hotline.Party) {
 	}
 	for _, t := range l.peers[to].paths {
 		for _, c := range t.readyConns(false) {
-			wake.Up(c.greetNow)
+			wake.Wake(c.greetNow)
 		}
 	}
 }
@@ -309,7 +309,7 @@ func (l *Line) Reconnect() {
 	for _, p := range l.peers {
 		for _, t := range p.paths {
 			for _, c := range t.readyConns(false) {
-				if shaper.Of(c.conn).TransmissionTime(longestHello) == 0 {
+				if shaper.Shaped(c.conn).TransmissionTime(longestHello) == 0 {
 					c.stop(&closeCause{CloseSuperseded})
 				}
 			}

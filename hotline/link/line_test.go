@@ -390,7 +390,7 @@ func TestFloodOfOnePeerLeavesAnotherAlone(t *testing.T) {
 	for range 32 {
 		flood.Go(func() {
 			for ctx.Err() == nil {
-				_, _ = sendQuestion(ctx, conn, good, shaper.Ordinary)
+				_, _ = sendQuestion(ctx, conn, good, shaper.OrdinaryClass)
 			}
 		})
 	}

@@ -67,7 +67,7 @@ func (p *peer) awaitRateLimitToken(ctx context.Context) {
 	wait := p.inbox.Pause(wallClock())
 	p.mu.Unlock()
 	if wait > 0 {
-		sleep.For(ctx, time.Duration(wait)*time.Millisecond)
+		sleep.Sleep(ctx, time.Duration(wait)*time.Millisecond)
 	}
 }
 
@@ -153,7 +153,7 @@ func (t *peerNode) dialLoop() {
 			continue
 		}
 		t.recordError(err)
-		sleep.For(t.ctx, wait/2+rand.N(wait/2)-time.Since(begun))
+		sleep.Sleep(t.ctx, wait/2+rand.N(wait/2)-time.Since(begun))
 		wait = min(2*wait, hotline.LinkRedialMax)
 	}
 }
@@ -342,7 +342,7 @@ func (t *peerNode) status(now time.Time) NodeStatus {
 			s.KeyExchange = c.conn.ConnectionState().TLS.CurveID
 		}
 		declined = declined || c.declined
-		if c.ready && now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {
+		if c.ready && now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.HelloClass) {
 			s.State = StateUp
 		}
 		if c.answered.After(s.Answered) {

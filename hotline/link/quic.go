@@ -42,21 +42,21 @@ const (
 )
 
 // urgencies are the priorities of streams, as the urgency values of RFC 9218.
-var urgencies = [...]int8{shaper.Flash: 0, shaper.Hello: 0, shaper.Ordinary: 3, shaper.Background: 7}
+var urgencies = [...]int8{shaper.FlashClass: 0, shaper.HelloClass: 0, shaper.OrdinaryClass: 3, shaper.BackgroundClass: 7}
 
 // trafficClassOf returns the class in which a question is sent. q is nil if it was unreadable.
 func trafficClassOf(q *Question) shaper.Class {
 	switch {
 	case q == nil:
-		return shaper.Ordinary
+		return shaper.OrdinaryClass
 	case q.Flash:
-		return shaper.Flash
+		return shaper.FlashClass
 	case q.Hello != nil:
-		return shaper.Hello
+		return shaper.HelloClass
 	case len(q.Checkpoint) != 0:
-		return shaper.Background
+		return shaper.BackgroundClass
 	}
-	return shaper.Ordinary
+	return shaper.OrdinaryClass
 }
 
 // isAwaited reports whether a connection must stay on its path until q is answered. Hellos and
@@ -67,10 +67,10 @@ func isAwaited(q *Question) bool { return q == nil || q.Hello == nil && q.File =
 // hotline.LinkExchange, and on a narrow line also the time for the longest such exchange.
 func exchangeTimeout(conn *quic.Conn, class shaper.Class) time.Duration {
 	bytes := longestExchange
-	if class == shaper.Hello {
+	if class == shaper.HelloClass {
 		bytes = longestHello
 	}
-	return min(hotline.LinkExchange+shaper.Of(conn).TransmissionTime(bytes), maxExchange)
+	return min(hotline.LinkExchange+shaper.Shaped(conn).TransmissionTime(bytes), maxExchange)
 }
 
 // QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node
@@ -123,7 +123,7 @@ func readFrame(s *quic.Stream, sizeHint int) ([]byte, error) {
 // the bytes at once, so that the last packet also carries the FIN.
 func writeFrame(ctx context.Context, conn *quic.Conn, s *quic.Stream, class shaper.Class, frame []byte) error {
 	s.SetPriority(urgencies[class], true)
-	err := shaper.Of(conn).Write(ctx, class, frame, func(chunk []byte) error {
+	err := shaper.Shaped(conn).Write(ctx, class, frame, func(chunk []byte) error {
 		err := s.TryWriteAll(chunk)
 		if errors.Is(err, quic.ErrWouldBlock) {
 			_, err = s.Write(chunk)

@@ -262,7 +262,7 @@ func TestStatementsHoldAConnectionOnItsPath(t *testing.T) {
 		u := (&longLine{delay: 75 * time.Millisecond}).connect(t)
 		time.Sleep(time.Second)
 		u.b.line.mu.Lock()
-		ends := []*shaper.Conn{shaper.Of(u.a.conn(u.b.node)), shaper.Of(u.b.line.peers["XA"].paths[0].accepted.conn)}
+		ends := []*shaper.ShapedConn{shaper.Shaped(u.a.conn(u.b.node)), shaper.Shaped(u.b.line.peers["XA"].paths[0].accepted.conn)}
 		u.b.line.mu.Unlock()
 		expectIdle := func(when string, want time.Duration) {
 			for i, end := range ends {

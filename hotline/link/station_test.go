@@ -335,7 +335,7 @@ func (s *station) Greeting(ctx context.Context, _ hotline.Party) *Hello {
 	s.mu.Lock()
 	reading := s.reading
 	s.mu.Unlock()
-	sleep.For(ctx, reading)
+	sleep.Sleep(ctx, reading)
 	return &Hello{Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1, Nonce: s.process}
 }
 

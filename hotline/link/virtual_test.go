@@ -288,7 +288,7 @@ func TestBusyHelloKeepsTheConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		for begun := time.Now(); time.Since(begun) < 2*HelloInterval; {
-			if _, err := sendQuestion(t.Context(), conn, frame, shaper.Ordinary); err != nil {
+			if _, err := sendQuestion(t.Context(), conn, frame, shaper.OrdinaryClass); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -398,7 +398,7 @@ func TestFloodIsSlowed(t *testing.T) {
 		begun := time.Now()
 		busy := 0
 		for range streams {
-			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, shaper.Ordinary)
+			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, shaper.OrdinaryClass)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -2,17 +2,17 @@
 // besides its status and its readiness report. It names channels, but never an officer's address.
 package listing
 
-// Details is what the answering node knows about the other nodes and about its own channels.
-type Details struct {
+// NodeDetails is what the answering node knows about the other nodes and about its own channels.
+type NodeDetails struct {
 	// Lags says, by node, how many entries its log was behind the longest one at the last poll. A
 	// node that did not answer that poll is left out.
 	Lags map[string]uint64 `cbor:"1,keyasint,omitempty"`
 	// Channels holds, by officer, the page channels that reach the officer.
-	Channels map[string][]Channel `cbor:"2,keyasint,omitempty"`
+	Channels map[string][]OfficerChannel `cbor:"2,keyasint,omitempty"`
 }
 
-// Channel is a page channel as it serves one officer.
-type Channel struct {
+// OfficerChannel is a page channel as it serves one officer.
+type OfficerChannel struct {
 	Name string `cbor:"1,keyasint"`
 	// Personal is set if the officer has an address of their own there, and not only a shared one.
 	Personal bool `cbor:"2,keyasint,omitempty"`

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline/rota"
 )
 
-// Among returns those of the officers who have a planned watch at a time. Hours without a plan put
+// OnCallAmong returns those of the officers who have a planned watch at a time. Hours without a plan put
 // nobody on call, and neither does a nil ladder.
-func Among(officers []string, l *hotline.Ladder, now hotline.Time) (names []string) {
+func OnCallAmong(officers []string, l *hotline.Ladder, now hotline.Time) (names []string) {
 	if l == nil {
 		return nil
 	}

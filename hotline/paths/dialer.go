@@ -154,7 +154,7 @@ func (d *Dialer) dialQUICOverTCP(ctx context.Context, tcp net.Conn, node net.Add
 	started := d.startGoroutine(func() {
 		defer end()
 		err := s.run(packets)
-		sleep.For(over, linger)
+		sleep.Sleep(over, linger)
 		packets.fail(err)
 		_ = transport.Close() // fails only for a socket that the transport has opened itself
 	})

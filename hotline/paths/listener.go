@@ -71,7 +71,7 @@ func (l *Listener) acceptStreams() {
 	for {
 		conn, err := l.tcp.Accept()
 		if err != nil {
-			if !sleep.For(l.packets.ctx, acceptPause) {
+			if !sleep.Sleep(l.packets.ctx, acceptPause) {
 				return
 			}
 			continue
@@ -100,7 +100,7 @@ func (l *Listener) serveStream(s *stream, release func()) {
 	begun, conn := c.begun, c.conn
 	l.mu.Unlock()
 	if conn != nil {
-		sleep.For(conn.Context(), linger)
+		sleep.Sleep(conn.Context(), linger)
 		_ = conn.CloseWithError(0, "")
 	}
 	if begun != nil {

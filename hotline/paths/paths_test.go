@@ -294,7 +294,7 @@ func TestReturnToUDPSparesExchanges(t *testing.T) {
 	r.hold = time.Hour // the test takes the place of the route's own watcher
 	conn := must(r.Dial(t.Context(), new(shaper.Shaper).Trace(n.QUIC, new(net.UDPAddr))))
 	n.blockUDP.Store(false)
-	traffic := shaper.Of(conn)
+	traffic := shaper.Shaped(conn)
 	atHandshake := func(f func()) *quic.Config {
 		conf := n.QUIC.Clone()
 		conf.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace {

@@ -15,19 +15,19 @@ import (
 // stay down after the proxy is repaired.
 const maxLoginPause = 15 * time.Minute
 
-var tunnelCauses = map[tunnel.Reason]Cause{
-	tunnel.Unreachable: ProxyUnreachable,
-	tunnel.NotProxy:    NotProxy,
-	tunnel.Login:       ProxyLogin,
-	tunnel.NoBasic:     ProxyNoBasic,
-	tunnel.Denied:      ProxyDenied,
-	tunnel.Failed:      ProxyFailed,
+var tunnelCauses = map[tunnel.TunnelReason]Cause{
+	tunnel.TunnelUnreachable: ProxyUnreachable,
+	tunnel.TunnelNotProxy:    NotProxy,
+	tunnel.TunnelLogin:       ProxyLogin,
+	tunnel.TunnelNoBasic:     ProxyNoBasic,
+	tunnel.TunnelDenied:      ProxyDenied,
+	tunnel.TunnelFailed:      ProxyFailed,
 }
 
 // dialProxy returns a TCP connection to addr through an HTTP proxy.
 func dialProxy(ctx context.Context, proxy *url.URL, addr string) (net.Conn, error) {
-	conn, err := tunnel.Dial(ctx, proxy, addr, maxLoginPause)
-	e, failed := errors.AsType[*tunnel.Error](err)
+	conn, err := tunnel.DialTunnel(ctx, proxy, addr, maxLoginPause)
+	e, failed := errors.AsType[*tunnel.TunnelError](err)
 	if !failed {
 		return conn, err
 	}

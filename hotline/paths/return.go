@@ -17,7 +17,7 @@ import (
 // idleFor returns how long there has been no exchange that a move would disturb. On a narrow line
 // the handshake would also hold up those of the node's connections to us.
 func (w *pathWatcher) idleFor() time.Duration {
-	idle := shaper.Of(w.conn).IdleFor()
+	idle := shaper.Shaped(w.conn).IdleFor()
 	if inbound := w.route.cfg.InboundIdleFor; inbound != nil && w.isNarrow() {
 		return min(idle, inbound())
 	}
@@ -27,14 +27,14 @@ func (w *pathWatcher) idleFor() time.Duration {
 // isIdle reports whether the last answer has had time to arrive. A narrow line must pause for
 // longer, since statements come in bursts and a handshake cannot be taken back out of a modem.
 func (w *pathWatcher) isIdle() bool {
-	return w.idleFor() > w.conn.ConnectionStats().SmoothedRTT+shaper.Of(w.conn).TransmissionTime(2*handshakeBytes)
+	return w.idleFor() > w.conn.ConnectionStats().SmoothedRTT+shaper.Shaped(w.conn).TransmissionTime(2*handshakeBytes)
 }
 
 // returnToPath dials a better path while the connection stays in use, and reports whether the node
 // proved its key there. The new connection takes over only if no exchange has begun meanwhile. That
 // is decided before we show our key, because the node then closes the old connection.
 func (w *pathWatcher) returnToPath(ctx context.Context, kind Kind) bool {
-	if shaper.Of(w.conn) == nil {
+	if shaper.Shaped(w.conn) == nil {
 		w.awaitTrafficPause(ctx)
 	}
 	if ctx.Err() != nil || !w.isIdle() {
@@ -51,7 +51,7 @@ func (w *pathWatcher) returnToPath(ctx context.Context, kind Kind) bool {
 	defer detach()
 	if w.isNarrow() {
 		guard.Go(func() {
-			for undisturbed() && sleep.For(dialling, pollInterval/5) {
+			for undisturbed() && sleep.Sleep(dialling, pollInterval/5) {
 			}
 			abandon()
 		})
@@ -97,7 +97,7 @@ func (w *pathWatcher) awaitTrafficPause(ctx context.Context) {
 	defer cancel()
 	for {
 		before := w.conn.ConnectionStats()
-		if !sleep.For(ctx, pollInterval/5+before.SmoothedRTT) ||
+		if !sleep.Sleep(ctx, pollInterval/5+before.SmoothedRTT) ||
 			w.conn.ConnectionStats().PacketsSent == before.PacketsSent {
 			return
 		}

@@ -59,7 +59,7 @@ func (s *stream) queuePacket(p []byte) {
 		return
 	}
 	s.queued = append(binary.BigEndian.AppendUint16(s.queued, uint16(len(p))), p...)
-	wake.Up(s.wake)
+	wake.Wake(s.wake)
 }
 
 // run moves packets in both directions until the TCP connection ends or the stream is closed. It

@@ -33,7 +33,7 @@ func (w *pathWatcher) run() {
 	better := w.route.cfg.Kinds[:slices.Index(w.route.cfg.Kinds, w.kind)]
 	returnAt, testAt := w.opened.Add(w.returnPause), w.opened.Add(firstTest)
 	var tried time.Time // when other paths were last tried
-	for sleep.For(ctx, pollInterval) {
+	for sleep.Sleep(ctx, pollInterval) {
 		now := time.Now()
 		stalled := w.checkStall(now)
 		switch {
@@ -50,7 +50,7 @@ func (w *pathWatcher) run() {
 				w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 				returnAt = time.Now().Add(w.returnPause)
 			}
-		case w.route.takePathTestRequest() || isPathTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
+		case w.route.takePathTestRequest() || isPathTestDue(now.Sub(testAt), shaper.Shaped(w.conn).NarrowLineInUse()):
 			if w.kind == Proxy {
 				w.testProxyInUse(ctx)
 			}
@@ -93,12 +93,12 @@ func (w *pathWatcher) checkStall(now time.Time) bool {
 	return stalled
 }
 
-func (w *pathWatcher) isNarrow() bool { return shaper.Of(w.conn).TransmissionTime(1) > 0 }
+func (w *pathWatcher) isNarrow() bool { return shaper.Shaped(w.conn).TransmissionTime(1) > 0 }
 
 // handshakeTimeout limits a handshake that is made while the connection is open.
 func (w *pathWatcher) handshakeTimeout() time.Duration {
 	usual := max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT)
-	return min(usual+shaper.Of(w.conn).TransmissionTime(handshakeBytes), maxTestTimeout)
+	return min(usual+shaper.Shaped(w.conn).TransmissionTime(handshakeBytes), maxTestTimeout)
 }
 
 // probePaths returns the first of the paths that passes a test, or "".

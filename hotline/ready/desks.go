@@ -10,7 +10,7 @@ import (
 
 // mergedVisits returns what all nodes together know about desks, and whether that is complete. It
 // is not while a desk may have connected to a node that keeps no record, or has yet to be heard.
-func (f *Facts) mergedVisits() (all visits.Record, complete bool) {
+func (f *Facts) mergedVisits() (all visits.Visits, complete bool) {
 	unheard := slices.Clone(f.Voters)
 	complete = true
 	for _, n := range f.Nodes {
@@ -25,21 +25,21 @@ func (f *Facts) mergedVisits() (all visits.Record, complete bool) {
 }
 
 // listDesks returns when each officer who can act last connected.
-func (c *readinessChecker) listDesks() (list []visits.Desk) {
+func (c *readinessChecker) listDesks() (list []visits.DeskVisit) {
 	if c.Directory == nil || len(c.Nodes) == 0 {
 		return nil
 	}
 	all, _ := c.mergedVisits()
 	for _, o := range c.Directory.Officers {
 		if isOfficerActive(&o, c.Now) {
-			list = append(list, visits.Desk{Officer: o.Name, LastConnected: c.lastConnected(&all, &o)})
+			list = append(list, visits.DeskVisit{Officer: o.Name, LastConnected: c.lastConnected(&all, &o)})
 		}
 	}
 	return list
 }
 
 // lastConnected returns when a desk last connected with the key that an officer has now, or 0.
-func (c *readinessChecker) lastConnected(all *visits.Record, o *hotline.Officer) hotline.Time {
+func (c *readinessChecker) lastConnected(all *visits.Visits, o *hotline.Officer) hotline.Time {
 	visit := all.Last[o.Name]
 	then := c.directoryFrom(visit.Directory)
 	isSame := func(old hotline.Officer) bool { return old.Name == o.Name && old.Key == o.Key }

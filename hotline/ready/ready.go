@@ -70,9 +70,9 @@ type Report struct {
 	Instrument string `cbor:"-" json:"instrument,omitempty"`
 	// Desks says when each officer's desk last connected. A desk gets it only on request, for the
 	// same reason.
-	Desks []visits.Desk `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`
+	Desks []visits.DeskVisit `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`
 	// Listing is no part of the check. A node adds it for a desk that asks.
-	Listing *listing.Details `cbor:"8,keyasint,omitempty" json:"-"`
+	Listing *listing.NodeDetails `cbor:"8,keyasint,omitempty" json:"-"`
 }
 
 // Program is the software version that a node runs.
@@ -189,7 +189,7 @@ type Node struct {
 	// Desks holds the last request of each officer since the convention has had a later suite.
 	Desks map[string]Desk `json:"desks,omitempty"`
 	// Visits says when officers' desks last connected to the group; nil from an older release.
-	Visits *visits.Record `json:"visits,omitempty"`
+	Visits *visits.Visits `json:"visits,omitempty"`
 	// InodesFree and Inodes count the files that the disk can still hold, and can hold in all; 0 if
 	// unknown.
 	InodesFree uint64 `json:"inodes_free,omitempty"`

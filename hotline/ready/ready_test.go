@@ -94,7 +94,7 @@ func moved(nodes int, officers ...string) func(*ready.Facts) {
 	return func(f *ready.Facts) {
 		before := &hotline.Directory{Number: 1}
 		for i := range f.Nodes {
-			f.Nodes[i].Visits = &visits.Record{Assumed: 1}
+			f.Nodes[i].Visits = &visits.Visits{Assumed: 1}
 			f.Directory.Nodes[i].Addr = fmt.Sprintf("192.0.2.%d:4870", i)
 			before.Nodes = append(before.Nodes, f.Directory.Nodes[i])
 			if i < nodes {

@@ -101,7 +101,7 @@ func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ conte
 				return
 			}
 		}
-		sleep.For(ctx, replacedGrace)
+		sleep.Sleep(ctx, replacedGrace)
 		cancel()
 	}()
 	return ctx, func() { cancel(); <-ended }

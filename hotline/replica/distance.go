@@ -110,7 +110,7 @@ func (m *Member) measureLoop() {
 		if len(members) == 0 || slices.Contains(answered, false) {
 			pause = measureRetry
 		}
-		sleep.For(m.ctx, pause)
+		sleep.Sleep(m.ctx, pause)
 	}
 }
 

@@ -41,7 +41,7 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 	if err != nil {
 		return nil, err
 	}
-	metadata, err := inplace.Note(filepath.Join(dir, metadb.FileName))
+	metadata, err := inplace.NoteFile(filepath.Join(dir, metadb.FileName))
 	if err != nil {
 		return nil, errors.Join(err, disk.Close())
 	}
@@ -52,7 +52,7 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 // vote and the list of segments. A segment checks its own file.
 type inPlaceLog struct {
 	diskLog
-	metadata inplace.File
+	metadata inplace.NotedFile
 }
 
 func (l inPlaceLog) StoreLogs(logs []*raft.Log) error {

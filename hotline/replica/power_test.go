@@ -37,7 +37,7 @@ func openSmallLog(t *testing.T, dir string, meta types.MetaStore, segmentSize in
 // is cut off on purpose: the next start does not mistake that for damage.
 func TestConfirmedEntriesSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	open := func() (*checksummedLog, func()) { return openSmallLog(t, disk.Dir, new(metadb.BoltMetaDB), 8<<10) }
 	mustReach := func(image powercut.Image, want uint64) {
 		t.Helper()
@@ -72,7 +72,7 @@ func TestConfirmedEntriesSurviveAPowerCut(t *testing.T) {
 // Promise: a sync that fails confirms no entry and no cut.
 func TestFailedSyncConfirmsNothing(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	disk.FailEachSync(func() func() error {
 		log, closeLog := openSmallLog(t, disk.Dir, new(metadb.BoltMetaDB), 8<<10)
 		return func() error {
@@ -103,7 +103,7 @@ func (m unwritableMeta) CommitState(s types.PersistentState) error {
 // have left it in the page cache only, and the metadata must not call a lost segment sealed.
 func TestSegmentIsSyncedBeforeItCountsAsSealed(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	meta := unwritableMeta{new(metadb.BoltMetaDB), make(chan struct{})}
 	log, closeLog := openSmallLog(t, disk.Dir, meta, smallSegment)
 	disk.Settle()
@@ -127,7 +127,7 @@ func TestSegmentIsSyncedBeforeItCountsAsSealed(t *testing.T) {
 // Promise: before a member can vote, a power cut no longer loses the folders that hold its vote.
 func TestFoldersAreDurableBeforeTheFirstVote(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	cfg := newGroup(t).prepare("XA-N1").cfg
 	cfg.Dir = filepath.Join(disk.Dir, "raft")
 	if err := cfg.applyDefaults(); err != nil {
@@ -154,7 +154,7 @@ func TestFoldersAreDurableBeforeTheFirstVote(t *testing.T) {
 // Promise: a finished snapshot survives a power cut, also the first one of a seeded member.
 func TestSnapshotSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk, log := powercut.Watch(t), slog.New(slog.DiscardHandler)
+	disk, log := powercut.WatchDisk(t), slog.New(slog.DiscardHandler)
 	disk.FailEachSync(func() func() error {
 		return func() error { return Seed(disk.Dir, Server{ID: "a", Address: "a"}, strings.NewReader("state"), log) }
 	})
@@ -171,7 +171,7 @@ func TestSnapshotSurvivesAPowerCut(t *testing.T) {
 // Promise: a new segment has a durable name and size, since later syncs cover only its data.
 func TestNewSegmentSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	f, err := segmentFS{fs.New()}.Create(disk.Dir, "segment", smallSegment)
 	if err != nil {
 		t.Fatal(err)

@@ -43,7 +43,7 @@ func TestNothingIsCommittedToRemovedFiles(t *testing.T) {
 			}
 			select {
 			case err := <-n.failed:
-				if !errors.Is(err, inplace.ErrGone) {
+				if !errors.Is(err, inplace.ErrFileGone) {
 					t.Errorf("the member stopped with %v", err)
 				}
 			case <-ctx.Done():
@@ -65,7 +65,7 @@ func TestNoVoteIsStoredInRemovedFiles(t *testing.T) {
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := disk.Set(keyVoteFor, []byte("XA-N2")); !errors.Is(err, inplace.ErrGone) {
+	if err := disk.Set(keyVoteFor, []byte("XA-N2")); !errors.Is(err, inplace.ErrFileGone) {
 		t.Errorf("storing a vote: %v", err)
 	}
 }

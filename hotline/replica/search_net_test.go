@@ -75,7 +75,7 @@ func (l *simLink) isDown() bool {
 func (p *simProcess) dial(ctx context.Context, member, _ string) (connection, error) {
 	out, in := p.sim.link(p.node.id, member), p.sim.link(member, p.node.id)
 	handshake := 2*out.length + out.dice.between(2*out.latency, 4*out.latency)
-	for pause := handshake; sleep.For(ctx, pause); pause = 2*pause + 100*time.Millisecond {
+	for pause := handshake; sleep.Sleep(ctx, pause); pause = 2*pause + 100*time.Millisecond {
 		peer := p.sim.node(member).running.Load()
 		if peer == nil || peer.ctx.Err() != nil || p.ctx.Err() != nil || out.isDown() || in.isDown() {
 			continue

@@ -223,7 +223,7 @@ func (s *simulation) storm(round int) {
 	repeat := func(name string, times int, act func(dice)) {
 		d := s.newDice(fmt.Sprint(name, round))
 		wg.Go(func() {
-			for times > 0 && sleep.For(ctx, d.scaled(time.Millisecond, 8*length/time.Duration(times))) {
+			for times > 0 && sleep.Sleep(ctx, d.scaled(time.Millisecond, 8*length/time.Duration(times))) {
 				act(d)
 			}
 		})
@@ -458,7 +458,7 @@ func (s *simulation) await(failure string, done func(ctx context.Context) bool) 
 	ctx, cancel := context.WithTimeout(context.Background(), recoveryLimit)
 	defer cancel()
 	for !done(ctx) {
-		if sleep.For(ctx, s.dice.between(50*time.Millisecond, 150*time.Millisecond)) {
+		if sleep.Sleep(ctx, s.dice.between(50*time.Millisecond, 150*time.Millisecond)) {
 			continue
 		}
 		for _, n := range s.activeNodes() {

@@ -23,7 +23,7 @@ var zeros [aheadBytes]byte
 // segmentFile is the segment that new entries are appended to.
 type segmentFile struct {
 	*os.File
-	place   inplace.File
+	place   inplace.NotedFile
 	size    int64 // bytes reserved for the file
 	written int64 // end of the blocks that have been written
 }
@@ -63,7 +63,7 @@ func newSegmentFile(f *os.File) (types.WritableFile, error) {
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	place, err := inplace.Note(f.Name())
+	place, err := inplace.NoteFile(f.Name())
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}

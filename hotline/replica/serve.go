@@ -45,7 +45,7 @@ func (m *Member) acceptLoop() {
 		}
 		if err != nil {
 			m.cfg.Logger.Warn("accepting a connection failed", "error", err)
-			sleep.For(m.ctx, pause)
+			sleep.Sleep(m.ctx, pause)
 			pause = min(2*pause, maxAcceptPause)
 			continue
 		}

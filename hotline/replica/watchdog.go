@@ -72,7 +72,7 @@ func (s *memberStopper) stopWhenDispensable(writing context.Context, stall error
 		case !told:
 			s.log.Warn("this node waits for its disk, because no other node could take over", "why", stall)
 		}
-		sleep.Second(writing)
+		sleep.SleepToSecond(writing)
 	}
 }
 

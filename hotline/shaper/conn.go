@@ -15,9 +15,9 @@ import (
 // probesPerTimeout is the number of datagrams that QUIC sends when an acknowledgement is overdue.
 const probesPerTimeout = 2
 
-// Conn observes the packets of one QUIC connection by acting as its qlog trace. A nil Conn is
+// ShapedConn observes the packets of one QUIC connection by acting as its qlog trace. A nil ShapedConn is
 // valid: it treats the line as wide and shapes nothing.
-type Conn struct {
+type ShapedConn struct {
 	shaper *Shaper
 	addr   netip.AddrPort
 	line   *line
@@ -30,14 +30,14 @@ type Conn struct {
 	idleSince  time.Time // when the last awaited exchange ended
 }
 
-// Of returns the Conn that follows a connection, or nil if it was opened without [Shaper.Trace].
-func Of(conn *quic.Conn) *Conn {
-	c, _ := conn.QlogTrace().(*Conn)
+// Shaped returns the ShapedConn that follows a connection, or nil if it was opened without [Shaper.Trace].
+func Shaped(conn *quic.Conn) *ShapedConn {
+	c, _ := conn.QlogTrace().(*ShapedConn)
 	return c
 }
 
 // TransmissionTime returns how long this many bytes take on a narrow line, and 0 on any other.
-func (c *Conn) TransmissionTime(bytes int) time.Duration {
+func (c *ShapedConn) TransmissionTime(bytes int) time.Duration {
 	if c == nil {
 		return 0
 	}
@@ -51,7 +51,7 @@ func (c *Conn) TransmissionTime(bytes int) time.Duration {
 
 // NarrowLineInUse reports whether a narrow line is carrying a frame in either direction. It is
 // false on any other line.
-func (c *Conn) NarrowLineInUse() bool {
+func (c *ShapedConn) NarrowLineInUse() bool {
 	if c == nil {
 		return false
 	}
@@ -62,7 +62,7 @@ func (c *Conn) NarrowLineInUse() bool {
 }
 
 // BeginExchange records that a question is being asked or answered. EndExchange must follow.
-func (c *Conn) BeginExchange() {
+func (c *ShapedConn) BeginExchange() {
 	if c == nil {
 		return
 	}
@@ -71,8 +71,8 @@ func (c *Conn) BeginExchange() {
 	c.exchanges++
 }
 
-// EndExchange records the end of an exchange. Only an awaited one restarts [Conn.IdleFor].
-func (c *Conn) EndExchange(awaited bool) {
+// EndExchange records the end of an exchange. Only an awaited one restarts [ShapedConn.IdleFor].
+func (c *ShapedConn) EndExchange(awaited bool) {
 	if c == nil {
 		return
 	}
@@ -86,7 +86,7 @@ func (c *Conn) EndExchange(awaited bool) {
 
 // IdleFor returns the time since the last awaited exchange ended, or 0 while an exchange is open. A
 // connection that has had none, or that no Shaper follows, has been idle forever.
-func (c *Conn) IdleFor() time.Duration {
+func (c *ShapedConn) IdleFor() time.Duration {
 	if c == nil {
 		return math.MaxInt64
 	}
@@ -99,15 +99,15 @@ func (c *Conn) IdleFor() time.Duration {
 }
 
 // AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
-func (c *Conn) AddProducer() qlogwriter.Recorder {
+func (c *ShapedConn) AddProducer() qlogwriter.Recorder {
 	c.line = c.shaper.retainLine(c.addr)
 	return c
 }
 
 // Close implements qlogwriter.Recorder.
-func (c *Conn) Close() error {
+func (c *ShapedConn) Close() error {
 	c.line.mu.Lock()
-	maps.DeleteFunc(c.line.unwanted, func(_ qlog.DatagramPayloadChecksum, of *Conn) bool { return of == c })
+	maps.DeleteFunc(c.line.unwanted, func(_ qlog.DatagramPayloadChecksum, of *ShapedConn) bool { return of == c })
 	c.line.mu.Unlock()
 	c.shaper.releaseLine(c.addr)
 	return nil
@@ -115,7 +115,7 @@ func (c *Conn) Close() error {
 
 // RecordEvent implements qlogwriter.Recorder. QUIC reports a packet before it writes it to the
 // socket.
-func (c *Conn) RecordEvent(event qlogwriter.Event) {
+func (c *ShapedConn) RecordEvent(event qlogwriter.Event) {
 	l := c.line
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -123,7 +123,7 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 	case qlog.PacketSent:
 		if !c.dropIfUnwanted(e.Header.PacketType, e.DatagramPayloadChecksum) {
 			// QUIC computes a checksum only where it may put several packets in one datagram.
-			l.recordSent(packet{conn: c, space: e.Header.PacketType, number: e.Header.PacketNumber,
+			l.recordSent(queuedPacket{conn: c, space: e.Header.PacketType, number: e.Header.PacketNumber,
 				size: e.Raw.Length + udpHeaders, sent: time.Now(), shared: e.DatagramPayloadChecksum != 0},
 				slices.ContainsFunc(e.Frames, isAckEliciting))
 		}
@@ -150,7 +150,7 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 }
 
 // lossProbesToSuppress returns how many of the datagrams that follow a timeout must not be sent.
-func (c *Conn) lossProbesToSuppress() int {
+func (c *ShapedConn) lossProbesToSuppress() int {
 	l := c.line
 	switch {
 	case c.timeout == 0 && time.Now().Before(l.packetAckDeadline()):
@@ -171,7 +171,7 @@ func (c *Conn) lossProbesToSuppress() int {
 // dropIfUnwanted reports whether a packet belongs to a premature retransmission, or to a handshake
 // that would cut into a FLASH. If so it marks its datagram to be dropped by the socket. QUIC treats
 // the datagram as lost, and retries after its next timeout.
-func (c *Conn) dropIfUnwanted(kind qlog.PacketType, datagram qlog.DatagramPayloadChecksum) bool {
+func (c *ShapedConn) dropIfUnwanted(kind qlog.PacketType, datagram qlog.DatagramPayloadChecksum) bool {
 	switch {
 	case datagram == 0:
 		return false

@@ -4,7 +4,7 @@
 //
 // A [Shaper] works above and below QUIC:
 //
-//   - On a narrow line, [Conn.Write] hands frames to QUIC in small chunks at the line's rate. The
+//   - On a narrow line, [ShapedConn.Write] hands frames to QUIC in small chunks at the line's rate. The
 //     queue then forms here, where a FLASH can overtake it, and not in a modem.
 //   - On a line with room, the socket sends copies of a FLASH's packets, so that a loss costs
 //     milliseconds instead of a round trip. QUIC discards duplicates.

@@ -25,28 +25,28 @@ type line struct {
 
 	mu sync.Mutex
 	meter
-	unacked    []packet  // in the order of sending
-	idleAt     time.Time // when the line will have transmitted all packets sent so far
-	ackedAt    time.Time // when the newest acknowledgement arrived
-	outboundAt time.Time // when a large packet was last sent
-	inboundAt  time.Time // when a large packet was last received
-	heard      bool      // whether a packet has arrived from the address
-	lossy      bool      // whether a packet was lost after its connection had opened
+	unacked    []queuedPacket // in the order of sending
+	idleAt     time.Time      // when the line will have transmitted all packets sent so far
+	ackedAt    time.Time      // when the newest acknowledgement arrived
+	outboundAt time.Time      // when a large packet was last sent
+	inboundAt  time.Time      // when a large packet was last received
+	heard      bool           // whether a packet has arrived from the address
+	lossy      bool           // whether a packet was lost after its connection had opened
 
 	writers  []*writer // frames that wait for a narrow line, the next one first
 	reserved time.Time // when the line will have transmitted the newest chunk given to QUIC
 
-	unwanted map[qlog.DatagramPayloadChecksum]*Conn // datagrams that the socket must drop
+	unwanted map[qlog.DatagramPayloadChecksum]*ShapedConn // datagrams that the socket must drop
 	// bytes of FLASH frames that QUIC has not yet written to the socket
 	urgent int
 	// budget for sending duplicate packets; one token is a microsecond of transmission time
 	budget *rate.Limiter
-	shaped bool // whether a frame was written with Conn.Write
+	shaped bool // whether a frame was written with ShapedConn.Write
 }
 
-// packet is a sent packet that the peer has yet to acknowledge.
-type packet struct {
-	conn   *Conn
+// queuedPacket is a sent packet that the peer has yet to acknowledge.
+type queuedPacket struct {
+	conn   *ShapedConn
 	space  qlog.PacketType
 	number qlog.PacketNumber
 	size   int
@@ -56,12 +56,12 @@ type packet struct {
 }
 
 func newLine() *line {
-	return &line{meter: newMeter(), unwanted: map[qlog.DatagramPayloadChecksum]*Conn{},
+	return &line{meter: newMeter(), unwanted: map[qlog.DatagramPayloadChecksum]*ShapedConn{},
 		budget: rate.NewLimiter(copyShare, copyBurst)}
 }
 
 // recordSent adds a packet that was just sent to our model of what is in flight on the line.
-func (l *line) recordSent(p packet, wantsAck bool) {
+func (l *line) recordSent(p queuedPacket, wantsAck bool) {
 	p.alone = len(l.unacked) == 0
 	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.transmissionTime(p.size))
 	if p.size >= largePacket {
@@ -78,7 +78,7 @@ func (l *line) recordSent(p packet, wantsAck bool) {
 
 // recordAck measures the round trips of the packets that an acknowledgement covers. A line keeps
 // packets in order, so all earlier packets, of any connection, are no longer queued either.
-func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now time.Time) {
+func (l *line) recordAck(c *ShapedConn, space qlog.PacketType, ack *qlog.AckFrame, now time.Time) {
 	acked := now.Add(-ack.DelayTime)
 	gone := 0
 	for i, p := range l.unacked {

@@ -24,7 +24,7 @@ type Shaper struct {
 func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
 	conf = conf.Clone()
 	conf.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace {
-		return &Conn{shaper: s, addr: toUnmappedAddrPort(remote)}
+		return &ShapedConn{shaper: s, addr: toUnmappedAddrPort(remote)}
 	}
 	return conf
 }

@@ -14,8 +14,8 @@ import (
 )
 
 // openLine returns a connection to addr whose line has acknowledged one packet.
-func openLine(s *Shaper, addr net.Addr, measured sample) *Conn {
-	c := &Conn{shaper: s, addr: toUnmappedAddrPort(addr), timeout: time.Minute}
+func openLine(s *Shaper, addr net.Addr, measured sample) *ShapedConn {
+	c := &ShapedConn{shaper: s, addr: toUnmappedAddrPort(addr), timeout: time.Minute}
 	c.AddProducer()
 	c.line.recordRoundTrip(measured, true)
 	return c
@@ -39,7 +39,7 @@ func TestFlashIsRepeatedOverTCP(t *testing.T) {
 		addr, sent := &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 4870}, make(chan int, 8)
 		socket := s.Wrap(recordingSocket{sizes: sent})
 		c := openLine(&s, addr, sample{60, 150 * time.Millisecond})
-		err := c.Write(t.Context(), Flash, make([]byte, 1000), func(b []byte) error {
+		err := c.Write(t.Context(), FlashClass, make([]byte, 1000), func(b []byte) error {
 			_, err := socket.WriteTo(b, addr)
 			return err
 		})
@@ -55,7 +55,7 @@ func TestRetransmissionsYieldToFlash(t *testing.T) {
 	var s Shaper
 	addr, narrow := &net.UDPAddr{Port: 4870}, sample{1200, 2 * time.Second}
 	flash, file := openLine(&s, addr, narrow), openLine(&s, addr, narrow)
-	w := flash.line.enqueueFrame(flash, Flash, 4096)
+	w := flash.line.enqueueFrame(flash, FlashClass, 4096)
 	if other, own := timeOut(file, addr), timeOut(flash, addr); other != nil || own == nil {
 		t.Errorf("during a FLASH its own connection retransmits %v, and another %v", own, other)
 	}
@@ -66,7 +66,7 @@ func TestRetransmissionsYieldToFlash(t *testing.T) {
 }
 
 // timeOut lets QUIC retransmit the datagrams 1 and 2, and returns those that reach the line.
-func timeOut(c *Conn, addr net.Addr) (sent []byte) {
+func timeOut(c *ShapedConn, addr net.Addr) (sent []byte) {
 	c.RecordEvent(qlog.PTOCountUpdated{PTOCount: 1})
 	for _, datagram := range [][]byte{{1}, {2}} {
 		c.RecordEvent(qlog.PacketSent{DatagramPayloadChecksum: qlog.CalculateDatagramPayloadChecksum(datagram)})
@@ -122,7 +122,7 @@ var slowSmall, slowLarge = sample{60, time.Second}, sample{570, 2700 * time.Mill
 const slowByte = time.Second / 300
 
 // openSlowLine returns a connection whose line is measured at 2,400 bit/s.
-func openSlowLine() *Conn {
+func openSlowLine() *ShapedConn {
 	c := openLine(new(Shaper), &net.UDPAddr{Port: 4870}, slowLarge)
 	for range keptSamples {
 		c.line.recordRoundTrip(slowSmall, true)
@@ -168,7 +168,7 @@ func TestFlashIsWrittenAheadOfALateEstimate(t *testing.T) {
 			class  Class
 			chunks time.Duration
 			atOnce bool
-		}{{Flash, 1, true}, {Flash, 2, false}, {Ordinary, 1, false}} {
+		}{{FlashClass, 1, true}, {FlashClass, 2, false}, {OrdinaryClass, 1, false}} {
 			c := openSlowLine()
 			c.timeout, c.line.idleAt = 5*time.Second, time.Now().Add(test.chunks*maxChunk*slowByte)
 			if n, _ := c.reserveChunk(c.line.enqueueFrame(c, test.class, 4096), 4096); n > 0 != test.atOnce {
@@ -191,7 +191,7 @@ func TestHandshakesYieldToFlash(t *testing.T) {
 		send, _ := s.planSendAndCopies(datagram, addr)
 		return send
 	}
-	w := flash.line.enqueueFrame(flash, Flash, 4096)
+	w := flash.line.enqueueFrame(flash, FlashClass, 4096)
 	during := isSent(1)
 	flash.line.dequeueFrame(w)
 	if after := isSent(2); during || !after {

@@ -14,10 +14,10 @@ type Class uint8
 
 // The classes of frames, most urgent first.
 const (
-	Flash      Class = iota // a FLASH, or the answer to one
-	Hello                   // a hello, or the answer to one
-	Ordinary                // any other statement or document
-	Background              // checkpoints and pieces of files
+	FlashClass      Class = iota // a FLASH, or the answer to one
+	HelloClass                   // a hello, or the answer to one
+	OrdinaryClass                // any other statement or document
+	BackgroundClass              // checkpoints and pieces of files
 )
 
 const (
@@ -37,18 +37,18 @@ const (
 
 // writer is the queue entry of a frame that waits for its turn to be sent on a narrow line.
 type writer struct {
-	conn  *Conn
+	conn  *ShapedConn
 	class Class
 	wake  chan struct{}
 }
 
 // Write passes a frame to write, which hands it to a stream of the connection. On a wide line that
 // is one call. On a narrow line the frame waits for its turn, and is passed in chunks.
-func (c *Conn) Write(ctx context.Context, class Class, frame []byte, write func([]byte) error) error {
+func (c *ShapedConn) Write(ctx context.Context, class Class, frame []byte, write func([]byte) error) error {
 	if c == nil {
 		return write(frame)
 	}
-	if class != Flash {
+	if class != FlashClass {
 		write = c.line.wrapWriteWithDelayProbe(write)
 	}
 	w := c.line.enqueueFrame(c, class, len(frame))
@@ -92,12 +92,12 @@ func (l *line) wrapWriteWithDelayProbe(write func([]byte) error) func([]byte) er
 
 // enqueueFrame adds a frame to the queue of a narrow line, ordered by class. On a wide line it
 // returns nil, and the frame need not wait.
-func (l *line) enqueueFrame(c *Conn, class Class, size int) *writer {
+func (l *line) enqueueFrame(c *ShapedConn, class Class, size int) *writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.shaped = true
 	if !l.isNarrow() {
-		if class == Flash {
+		if class == FlashClass {
 			l.urgent = min(l.urgent+size+size/8+urgentSlack, maxUrgent)
 		}
 		return nil
@@ -120,20 +120,20 @@ func (l *line) dequeueFrame(w *writer) {
 
 // otherConnSendsFlash reports whether a connection other than c is writing a FLASH to the narrow
 // line.
-func (l *line) otherConnSendsFlash(c *Conn) bool {
-	return len(l.writers) > 0 && l.writers[0].class == Flash && l.writers[0].conn != c
+func (l *line) otherConnSendsFlash(c *ShapedConn) bool {
+	return len(l.writers) > 0 && l.writers[0].class == FlashClass && l.writers[0].conn != c
 }
 
 func (l *line) wakeNextWriter() {
 	if len(l.writers) == 0 {
 		return
 	}
-	wake.Up(l.writers[0].wake)
+	wake.Wake(l.writers[0].wake)
 }
 
 // awaitTurnToWrite waits for a frame's turn on the line, and returns the size of the next chunk to
 // write.
-func (c *Conn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (int, error) {
+func (c *ShapedConn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (int, error) {
 	for {
 		n, wait := c.reserveChunk(w, remaining)
 		if n > 0 {
@@ -154,7 +154,7 @@ func (c *Conn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (
 
 // reserveChunk returns the number of bytes that w may write now. If that is 0, wait is the time
 // until the line is free, or 0 while another frame is ahead.
-func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration) {
+func (c *ShapedConn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration) {
 	l := c.line
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -166,14 +166,14 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	}
 	now := time.Now()
 	idleAt, most, lead := l.idleAt, maxChunk, time.Duration(0)
-	if w.class == Flash {
+	if w.class == FlashClass {
 		// Acknowledgements wait behind the peer's chunks, so the line may be idle that much earlier
 		// than they suggest. A FLASH must not leave it unused.
 		idleAt, most, lead = idleAt.Add(-l.transmissionTime(maxChunk+allHeaders)), maxFlashChunk, flashLead
 	}
 	free := laterTime(now, laterTime(idleAt, l.reserved))
 	wait = free.Sub(now) - lead
-	if w.class == Flash && !l.hasEnoughDelaySamples() {
+	if w.class == FlashClass && !l.hasEnoughDelaySamples() {
 		wait -= l.transmissionTime(maxFlashChunk) // the line may be faster than it looks so far
 	}
 	if wait > 0 {
@@ -186,7 +186,7 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	chunks := (remaining + size - 1) / size
 	n = (remaining + chunks - 1) / chunks
 	needed := l.transmissionTime(n + allHeaders)
-	if w.class != Flash && !l.hasEnoughDelaySamples() {
+	if w.class != FlashClass && !l.hasEnoughDelaySamples() {
 		// The line may also be slower than it looks so far, and a queue would grow in the modem.
 		// The margin does not hold up a FLASH, which is written flashLead early.
 		needed += min(needed/2, flashLead)

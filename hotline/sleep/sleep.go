@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// For waits for d, and returns false if ctx ends first.
-func For(ctx context.Context, d time.Duration) bool {
+// Sleep waits for d, and returns false if ctx ends first.
+func Sleep(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -18,10 +18,10 @@ func For(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Second waits for the next full second, and returns false if ctx ends first. It lets all loops
+// SleepToSecond waits for the next full second, and returns false if ctx ends first. It lets all loops
 // that poll once a second wake together, because waking an idle process costs as much as the work
 // of several loops.
-func Second(ctx context.Context) bool { return For(ctx, ToSecond()) }
+func SleepToSecond(ctx context.Context) bool { return Sleep(ctx, ToSecond()) }
 
 // ToSecond returns the time until the next full second.
 func ToSecond() time.Duration { return time.Until(time.Now().Truncate(time.Second).Add(time.Second)) }

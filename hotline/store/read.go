@@ -34,7 +34,7 @@ func (s *Store) DamageSuspected() <-chan struct{} { return s.suspect }
 
 func (s *Store) requestScrubIfCorrupt(err error) error {
 	if errors.Is(err, tlog.ErrCorrupt) {
-		wake.Up(s.suspect)
+		wake.Wake(s.suspect)
 	}
 	return err
 }

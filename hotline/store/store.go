@@ -36,7 +36,7 @@ type Store struct {
 
 	// These fields do not change after Open.
 	files    *tlog.Store
-	place    inplace.File // the directory of files
+	place    inplace.NotedFile // the directory of files
 	emit     func([]ledger.Effect)
 	restored func()
 	// before is the number of entries in the files at startup. Their effects were carried out by an
@@ -76,7 +76,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	}
 	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
 		suspect: make(chan struct{}, 1), grown: make(chan struct{}), state: ledger.New()}
-	s.place, err = inplace.Note(filepath.Join(dir, "ledger"))
+	s.place, err = inplace.NoteFile(filepath.Join(dir, "ledger"))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("ledger files: %w", err), files.Close())
 	}

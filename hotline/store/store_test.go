@@ -50,7 +50,7 @@ func (f firstEntry) create(dir string, size uint64, root tlog.Hash) error {
 // power cut, or else the caller gets an error.
 func TestEntriesThatRaftLacksSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
-	log, disk := newFirstEntry(t, "XA"), powercut.Watch(t)
+	log, disk := newFirstEntry(t, "XA"), powercut.WatchDisk(t)
 	var s *Store
 	for _, c := range []struct {
 		name    string
@@ -122,7 +122,7 @@ func TestEntriesWithAnotherRootAreRefused(t *testing.T) {
 // Promise: history that was fetched but not yet checked is dropped after a power cut.
 func TestUncheckedHistoryIsDroppedAfterAPowerCut(t *testing.T) {
 	t.Parallel()
-	ours, other, disk := newFirstEntry(t, "XA"), newFirstEntry(t, "XB"), powercut.Watch(t)
+	ours, other, disk := newFirstEntry(t, "XA"), newFirstEntry(t, "XB"), powercut.WatchDisk(t)
 	s := openStore(t, disk.Dir)
 	must(t, s.Restore(bytes.NewReader(ours.snapshot)), s.files.Append(other.entries...), s.Close())
 	disk.Restart(disk.Cut(powercut.Luck{}))
@@ -136,7 +136,7 @@ func TestUncheckedHistoryIsDroppedAfterAPowerCut(t *testing.T) {
 // Promise: a durable Replace leaves the old file or the new one, and the new one once it returns.
 func TestReplacedFileSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	replace := func() error { return Replace(filepath.Join(disk.Dir, "file"), []byte("new"), true) }
 	disk.Restart(powercut.Image{"file": []byte("old")})
 	for _, image := range disk.During(func() { must(t, replace()) }) {
@@ -153,7 +153,7 @@ func TestReplacedFileSurvivesAPowerCut(t *testing.T) {
 // Promise: a flushed part of the index survives a power cut whole, and is not built again.
 func TestFlushedIndexSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	disk.Restart(powercut.Image{"index/": nil})
 	disk.FailEachSync(func() func() error {
 		x := opened(t, disk.Dir, 0)

@@ -39,8 +39,8 @@ type account struct {
 	trial chan struct{} // held by the one dial that tries a login which may be wrong
 
 	mu        sync.Mutex
-	accepted  bool   // the last login was not refused
-	refusal   *Error // the last refusal; nil once a login has opened a tunnel
+	accepted  bool         // the last login was not refused
+	refusal   *TunnelError // the last refusal; nil once a login has opened a tunnel
 	refusedAt time.Time
 	doublings int
 }
@@ -50,11 +50,11 @@ func newAccount() *account { return &account{trial: make(chan struct{}, 1)} }
 // logIn calls connect, unless the login was refused a short time ago. While the login may be wrong,
 // one call goes first: a node that starts dials all its peers at once.
 func (a *account) logIn(ctx context.Context, maxPause time.Duration,
-	connect func() (net.Conn, *Error)) (net.Conn, *Error) {
+	connect func() (net.Conn, *TunnelError)) (net.Conn, *TunnelError) {
 	select {
 	case a.trial <- struct{}{}:
 	case <-ctx.Done():
-		return nil, &Error{Reason: Failed, err: ctx.Err()}
+		return nil, &TunnelError{Reason: TunnelFailed, err: ctx.Err()}
 	}
 	release := sync.OnceFunc(func() { <-a.trial })
 	defer release()
@@ -73,7 +73,7 @@ func (a *account) logIn(ctx context.Context, maxPause time.Duration,
 }
 
 // state returns whether the login may be used freely, and the refusal whose pause still lasts.
-func (a *account) state(maxPause time.Duration) (accepted bool, refusal *Error) {
+func (a *account) state(maxPause time.Duration) (accepted bool, refusal *TunnelError) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.isPaused(maxPause) {
@@ -92,13 +92,13 @@ func (a *account) presumeAccepted(maxPause time.Duration) {
 	a.accepted = !a.isPaused(maxPause)
 }
 
-func (a *account) record(err *Error) {
+func (a *account) record(err *TunnelError) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch {
 	case err == nil:
 		a.accepted, a.refusal, a.doublings = true, nil, 0
-	case err.Reason == Login || err.Reason == NoBasic:
+	case err.Reason == TunnelLogin || err.Reason == TunnelNoBasic:
 		// Dials that were under way together count as one refusal.
 		if a.refusal != nil && time.Since(a.refusedAt) >= firstPause {
 			a.doublings = min(a.doublings+1, maxDoublings)

@@ -23,22 +23,22 @@ import (
 func TestRefusalNamesTheMissingScheme(t *testing.T) {
 	for _, c := range []struct {
 		offers []string
-		want   Reason
+		want   TunnelReason
 	}{
-		{nil, Login},
-		{[]string{`Basic realm="proxy"`}, Login},
-		{[]string{"NTLM", `basic realm="proxy"`}, Login},
-		{[]string{`Negotiate, Basic realm="proxy"`}, Login},
-		{[]string{"Negotiate", "NTLM"}, NoBasic},
-		{[]string{`Digest realm="basic users"`}, NoBasic},
+		{nil, TunnelLogin},
+		{[]string{`Basic realm="proxy"`}, TunnelLogin},
+		{[]string{"NTLM", `basic realm="proxy"`}, TunnelLogin},
+		{[]string{`Negotiate, Basic realm="proxy"`}, TunnelLogin},
+		{[]string{"Negotiate", "NTLM"}, TunnelNoBasic},
+		{[]string{`Digest realm="basic users"`}, TunnelNoBasic},
 	} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header()["Proxy-Authenticate"] = c.offers
 			w.WriteHeader(http.StatusProxyAuthRequired)
 		}))
-		_, err := Dial(t.Context(), &url.URL{Host: s.Listener.Addr().String()}, "127.0.0.1:1", time.Hour)
+		_, err := DialTunnel(t.Context(), &url.URL{Host: s.Listener.Addr().String()}, "127.0.0.1:1", time.Hour)
 		s.Close()
-		if e, ok := errors.AsType[*Error](err); !ok || e.Reason != c.want {
+		if e, ok := errors.AsType[*TunnelError](err); !ok || e.Reason != c.want {
 			t.Errorf("%q: %v, want %s", c.offers, err, c.want)
 		}
 	}
@@ -51,11 +51,11 @@ func TestPausesBetweenFailedLoginsGrow(t *testing.T) {
 		a := newAccount()
 		var tried []int
 		for minute := range 55 {
-			_, _ = a.logIn(t.Context(), 15*time.Minute, func() (net.Conn, *Error) {
+			_, _ = a.logIn(t.Context(), 15*time.Minute, func() (net.Conn, *TunnelError) {
 				if tried = append(tried, minute); minute == 44 || minute == 45 {
 					return nil, nil
 				}
-				return nil, &Error{Reason: Login}
+				return nil, &TunnelError{Reason: TunnelLogin}
 			})
 			time.Sleep(time.Minute)
 		}
@@ -69,20 +69,20 @@ func TestPausesBetweenFailedLoginsGrow(t *testing.T) {
 // up the dials to the others.
 func TestOneDialTriesTheLogin(t *testing.T) {
 	for _, c := range []struct {
-		answer Reason
+		answer TunnelReason
 		after  time.Duration
 		logins int32
-	}{{Login, time.Second, 1}, {Failed, time.Minute, 20}} {
+	}{{TunnelLogin, time.Second, 1}, {TunnelFailed, time.Minute, 20}} {
 		synctest.Test(t, func(t *testing.T) {
 			a, begun := newAccount(), time.Now()
 			var logins atomic.Int32
 			var wg sync.WaitGroup
 			for range 20 {
 				wg.Go(func() {
-					_, _ = a.logIn(t.Context(), time.Hour, func() (net.Conn, *Error) {
+					_, _ = a.logIn(t.Context(), time.Hour, func() (net.Conn, *TunnelError) {
 						logins.Add(1)
 						time.Sleep(c.after)
-						return nil, &Error{Reason: c.answer}
+						return nil, &TunnelError{Reason: c.answer}
 					})
 				})
 			}

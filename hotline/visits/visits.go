@@ -2,14 +2,14 @@
 // directories each has had the chance to fetch.
 //
 // This is not in the log, because a new command would close the way back to the last release. Each
-// node keeps a Record in a file, and merges into it those of the other nodes. All values only grow,
+// node keeps a Visits in a file, and merges into it those of the other nodes. All values only grow,
 // so the order of the merges does not matter.
 package visits
 
 import "example.org/hotline/hotline"
 
-// Record is what one node knows about the visits of desks to its group.
-type Record struct {
+// Visits is what one node knows about the visits of desks to its group.
+type Visits struct {
 	// Assumed is the number of a directory that every desk is assumed to hold. It was our newest
 	// when some node still kept no record, so nothing is known about the visits until then. It is 0
 	// on a node that has just joined, until that has heard from another.
@@ -26,7 +26,7 @@ type Visit struct {
 }
 
 // Add records a visit.
-func (r *Record) Add(officer string, v Visit) {
+func (r *Visits) Add(officer string, v Visit) {
 	if r.Last == nil {
 		r.Last = map[string]Visit{}
 	}
@@ -35,7 +35,7 @@ func (r *Record) Add(officer string, v Visit) {
 }
 
 // Merge adds what another node knows.
-func (r *Record) Merge(other *Record) {
+func (r *Visits) Merge(other *Visits) {
 	r.Assumed = max(r.Assumed, other.Assumed)
 	for officer, v := range other.Last {
 		r.Add(officer, v)
@@ -43,10 +43,10 @@ func (r *Record) Merge(other *Record) {
 }
 
 // DirectoryOf returns the number of our newest directory that an officer's desk is taken to hold.
-func (r *Record) DirectoryOf(officer string) uint64 { return max(r.Assumed, r.Last[officer].Directory) }
+func (r *Visits) DirectoryOf(officer string) uint64 { return max(r.Assumed, r.Last[officer].Directory) }
 
-// Desk is one officer's row in a readiness report.
-type Desk struct {
+// DeskVisit is one officer's row in a readiness report.
+type DeskVisit struct {
 	Officer string `cbor:"1,keyasint" json:"officer"`
 	// LastConnected is 0 if no node has recorded a connection with the officer's present key.
 	LastConnected hotline.Time `cbor:"2,keyasint,omitempty" json:"last_connected,omitempty"`

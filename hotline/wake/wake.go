@@ -1,8 +1,8 @@
 // Package wake tells a goroutine that there is work, without waiting for it.
 package wake
 
-// Up sends on c, which has a buffer of one, unless a wake-up is pending already.
-func Up(c chan<- struct{}) {
+// Wake sends on c, which has a buffer of one, unless a wake-up is pending already.
+func Wake(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

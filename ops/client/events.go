@@ -85,7 +85,7 @@ func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest
 			c.reportNonFatalError(fmt.Errorf("no events for now, still trying: %s", fault.Explain(err).Text))
 			warned = true
 		}
-		sleep.For(ctx, hotline.DeskRetry)
+		sleep.Sleep(ctx, hotline.DeskRetry)
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -44,7 +44,7 @@ type Statement struct {
 // together with an error of the code "old-answer".
 func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
 	ctx = desk.TrackStale(ctx)
-	st, err := c.readAndVerify(ctx, needs.PlainID(id))
+	st, err := c.readAndVerify(ctx, form.PlainID(id))
 	if err != nil {
 		return nil, toClientError(ctx, query.DoubtIfStale(ctx, err))
 	}
@@ -73,19 +73,19 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 		return nil, fault.Refuse(v.Item.Code, "hotline send text asks its author to send it again",
 			"our group rejected %s %s", st.Header.Kind, st.ID.Short())
 	}
-	body, err := view.OpenBody(st, v.Body, v.Blind)
+	body, err := history.OpenBody(st, v.Body, v.Blind)
 	if why := v.Unreadable; err != nil || body == nil || why != "" {
 		if err != nil {
 			why = err.Error()
 		}
 		return nil, fault.Refuse(hotline.CodeUnreadable, show+" shows its header",
-			"the content of %s %s cannot be read: %s", st.Header.Kind, st.ID.Short(), view.OneLine(why))
+			"the content of %s %s cannot be read: %s", st.Header.Kind, st.ID.Short(), prose.OneLine(why))
 	}
 	if err := s.Reader().MarkRetracted(ctx, &v.Item); err != nil {
 		return nil, err
 	}
-	read := &Statement{Statement: st, Body: body, Text: view.TextOf(body), Facts: view.IncidentFactsOf(body),
-		Observations: view.TrafficOf(body), documents: s.Documents}
+	read := &Statement{Statement: st, Body: body, Text: history.TextOf(body), Facts: history.IncidentFactsOf(body),
+		Observations: history.TrafficOf(body), documents: s.Documents}
 	if r := v.Item.Retracted; r != nil {
 		read.Retracted = r.Issued.Std()
 	}

@@ -367,7 +367,7 @@ func addressesInText(text string) (addrs []endpoint) {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./:", r)
 	}
 	var nets []netip.Prefix
-	for word := range strings.FieldsFuncSeq(defang.Undo(text), separates) {
+	for word := range strings.FieldsFuncSeq(defang.Refang(text), separates) {
 		if strings.Count(word, ".") < 3 && strings.Count(word, ":") < 7 && !strings.Contains(word, "::") {
 			continue
 		}

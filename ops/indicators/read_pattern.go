@@ -25,7 +25,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		r.addTrafficRecord(trafficRecord{reportMetadata: from, ends: addressesInText(text)})
 		return
 	}
-	tree, err := stixpattern.Parse(text)
+	tree, err := stixpattern.ParsePattern(text)
 	var terms []conjunction
 	if err == nil {
 		budget := min(4096+16*len(text), maxPatternValues, maxReportValues-r.patternValues)
@@ -76,7 +76,7 @@ const (
 	propertyMention // any other property with an address in its value
 )
 
-func comparedTrafficField(c *stixpattern.Comparison) trafficField {
+func comparedTrafficField(c *stixpattern.PatternComparison) trafficField {
 	object, path, _ := strings.Cut(c.Path, ":")
 	value := path == "value" || strings.HasSuffix(path, ".value")
 	switch {
@@ -104,7 +104,7 @@ func comparedTrafficField(c *stixpattern.Comparison) trafficField {
 
 // condition is a comparison in a STIX pattern that concerns addresses.
 type condition struct {
-	*stixpattern.Comparison
+	*stixpattern.PatternComparison
 	property trafficField
 }
 
@@ -122,8 +122,8 @@ type patternExpander struct{ budget int }
 
 var errTooManyTerms = errors.New("it has too many combinations")
 
-func (x *patternExpander) expandToConjunctions(n *stixpattern.Node) ([]conjunction, error) {
-	if n.Op == stixpattern.Compare {
+func (x *patternExpander) expandToConjunctions(n *stixpattern.PatternNode) ([]conjunction, error) {
+	if n.Op == stixpattern.PatternCompare {
 		if p := comparedTrafficField(&n.Comparison); p != propertyOther {
 			return []conjunction{{{&n.Comparison, p}}}, nil
 		}
@@ -137,7 +137,7 @@ func (x *patternExpander) expandToConjunctions(n *stixpattern.Node) ([]conjuncti
 			return nil, err
 		case i == 0:
 			all = next
-		case n.Op == stixpattern.And, n.Op == stixpattern.Sequence && areSourceAndDestination(all, next):
+		case n.Op == stixpattern.PatternAnd, n.Op == stixpattern.PatternSequence && areSourceAndDestination(all, next):
 			if all, err = x.crossProduct(all, next); err != nil {
 				return nil, err
 			}

@@ -42,7 +42,7 @@ const (
 )
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
-func Refang(text string) string { return defang.Undo(text) }
+func Refang(text string) string { return defang.Refang(text) }
 
 var (
 	// listItem matches the first item of a list: an optional label, a value, an optional remark.
@@ -75,7 +75,7 @@ var (
 // the whole as plain text: an address in a sentence may be the victim's.
 func parseObservables(text string) []observable {
 	tidy := width.Fold.String(strict.Bare(strings.Join(strings.Fields(text), " ")))
-	rest := defang.Undo(tidy)
+	rest := defang.Refang(tidy)
 	defanged := rest != tidy
 	var all []observable
 	for {

@@ -33,7 +33,7 @@ func abuseReports(t *testing.T, r *Report) []map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return xarftest.ParseAndValidate(t, data)
+	return xarftest.ValidateXARF(t, data)
 }
 
 // Promise: for every incident type, and however little a row says, each source gets one report that

@@ -23,9 +23,9 @@ func PagedOfficers(cfg *config.Config) ([]config.Officer, error) {
 	if docs, err := OpenDocuments(cfg); err == nil { // a test of the channels needs no documents
 		directories = docs.Of(hotline.Party(cfg.Party))
 	}
-	return addresses.Saved(cfg, directories)
+	return addresses.SavedAddresses(cfg, directories)
 }
 
 // StrandedAddresses returns a warning for each change of SetAddresses that the renaming of a
 // channel may have undone. The node need not run.
-func StrandedAddresses(cfg *config.Config) []string { return addresses.Stranded(cfg) }
+func StrandedAddresses(cfg *config.Config) []string { return addresses.StrandedAddresses(cfg) }

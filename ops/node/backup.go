@@ -215,7 +215,7 @@ func (j *BackupJob) testRestore(dir, data string) (*BackupInfo, error) {
 // copyUnloggedState copies, between a data directory and a backup, what the nodes of a group share
 // outside their log.
 func copyUnloggedState(fromDir, toDir string) error {
-	for _, name := range []string{datadir.Addresses, board.SharedFile, pager.IncidentsFile} {
+	for _, name := range []string{datadir.AddressesFile, board.SharedFile, pager.IncidentsFile} {
 		raw, err := os.ReadFile(filepath.Join(fromDir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue

@@ -17,7 +17,7 @@ import (
 type bodyChecker struct {
 	store    *store.Store
 	log      *slog.Logger
-	docs     *documents.View
+	docs     *documents.Documents
 	keys     *keyring.Keyring
 	composer *composer.Composer
 }

@@ -25,8 +25,8 @@ import (
 type commandHandler struct {
 	store    *store.Store
 	group    *group.Group
-	docs     *documents.View
-	roster   *roster.Tracker
+	docs     *documents.Documents
+	roster   *roster.RosterTracker
 	rotation *keyring.Rotation
 	tickets  *ticketIndex
 	checker  *readiness.Checker

@@ -31,8 +31,8 @@ import (
 // initComponentsBeforeStore builds the components that must exist before the store and the keys are
 // opened.
 func (n *Node) initComponentsBeforeStore() {
-	n.docs = &documents.View{Party: hotline.Party(n.cfg.Party), Now: n.now}
-	n.roster = &roster.Tracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
+	n.docs = &documents.Documents{Party: hotline.Party(n.cfg.Party), Now: n.now}
+	n.roster = &roster.RosterTracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
@@ -46,7 +46,7 @@ func (n *Node) initSigning() error {
 	n.docs.Store = n.store
 	n.composer = &composer.Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now}
-	n.heads = &heads.Guard{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
+	n.heads = &heads.Heads{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
 		Current: func() bool { return n.isStarted() && n.group.Current() }}
 	n.hold = &heads.Hold{Peers: func() []link.Peer { return n.roster.Get().Peers }, Clocks: n.opt.readings,
 		Reconnect: func() { n.peers.line.Reconnect() }}
@@ -134,7 +134,7 @@ func (n *Node) delayWrite() {
 // fetchHistoryFlushStoreLoop runs once a second until ctx ends. It fetches the entries that a
 // restored snapshot left out, and flushes the store's files.
 func (n *Node) fetchHistoryFlushStoreLoop(ctx context.Context) {
-	for ; ctx.Err() == nil; sleep.Second(ctx) {
+	for ; ctx.Err() == nil; sleep.SleepToSecond(ctx) {
 		err := n.group.FetchHistory(ctx)
 		n.hold.CheckClock()
 		n.heads.LogMaySignChanges()
@@ -157,7 +157,7 @@ func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.
 func CheckKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) error {
-	_, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
+	_, err := loadCheckedKeys(cfg, &documents.Documents{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	return err
 }
 
@@ -168,7 +168,7 @@ var errLeftDirectory = errors.New("it has left, and runs only with its own data 
 // loadCheckedKeys opens the node's keys, and compares them and its name with the directory in the
 // folder. Other nodes would refuse a wrong key without saying why. mayHaveLeft accepts a node that
 // only an earlier directory lists.
-func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte, mayHaveLeft bool) (*keyring.Keyring, error) {
+func loadCheckedKeys(cfg *config.Config, docs *documents.Documents, passphrase []byte, mayHaveLeft bool) (*keyring.Keyring, error) {
 	k, err := keyring.Load(cfg.Keys.Dir, passphrase, docs)
 	if err != nil {
 		return nil, err

@@ -34,10 +34,10 @@ type deliverer struct {
 	lines  *lineStats
 	log    *slog.Logger
 	now    func() hotline.Time
-	docs   *documents.View
-	roster *roster.Tracker
+	docs   *documents.Documents
+	roster *roster.RosterTracker
 	group  *group.Group
-	pulse  *pulse.Monitor
+	pulse  *pulse.PulseMonitor
 	// testPaths starts a test of the network paths to a peer's node that are not in use.
 	testPaths func(hotline.Node)
 	relayNow  chan<- struct{} // wakes the relay
@@ -168,10 +168,10 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 		s.log.Warn("outbox is full; the ledger keeps the statement", "peer", e.Peer, "id", e.ID.Short())
 	}
 	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
-		wake.Up(s.relayNow)
+		wake.Wake(s.relayNow)
 	}
 	x.startDueAttempts()
-	wake.Up(x.wake) // the next attempt may be due earlier now
+	wake.Wake(x.wake) // the next attempt may be due earlier now
 }
 
 func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
@@ -179,10 +179,10 @@ func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
 		x.mu.Unlock()
-		wake.Up(x.wake)
+		wake.Wake(x.wake)
 		if e.LostLog {
 			x.redelivery.lateReceipt.Store(true)
-			wake.Up(x.redelivery.wake)
+			wake.Wake(x.redelivery.wake)
 		}
 	}
 }
@@ -199,9 +199,9 @@ func (s *senders) reconfigureAndOfferDocuments() {
 		x.mu.Lock()
 		x.outbox.Configure(terms, paths)
 		x.mu.Unlock()
-		wake.Up(x.wake)
-		wake.Up(x.documentsChanged)
-		wake.Up(x.redelivery.wake)
+		wake.Wake(x.wake)
+		wake.Wake(x.documentsChanged)
+		wake.Wake(x.redelivery.wake)
 	}
 }
 
@@ -273,7 +273,7 @@ func (x *sender) attemptDelivery(a link.Attempt) link.Outcome {
 		x.outbox.Prefer(slices.IndexFunc(x.roster.Get().NodesOf(x.peer), is), x.now())
 	}
 	x.mu.Unlock()
-	wake.Up(x.wake)
+	wake.Wake(x.wake)
 	return out
 }
 
@@ -393,8 +393,8 @@ func (dl *deliverer) notifyPathChange(to hotline.Party, path int, up bool) {
 		x.outbox.PathFailed(path, dl.now())
 	}
 	x.mu.Unlock()
-	wake.Up(x.wake)
+	wake.Wake(x.wake)
 	if up {
-		wake.Up(x.documentsChanged)
+		wake.Wake(x.documentsChanged)
 	}
 }

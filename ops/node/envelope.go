@@ -30,7 +30,7 @@ type envelopes struct {
 	log      *slog.Logger
 	now      func() hotline.Time
 	group    *group.Group
-	retired  retired.Filter
+	retired  retired.RetiredKeys
 	early    earlyRetractions
 	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }

@@ -98,7 +98,7 @@ func newTestRelay(t *testing.T, w *nodetest.World) *relay {
 		return rv.commitStatement(t.Context(), r.From, newReceiveCommand(r.Deliver))
 	})
 	ev := &envelopes{store: n.Store, receiver: rv, group: n.Group,
-		retired: retired.Filter{Party: "XA", Store: n.Store, Group: n.Group},
+		retired: retired.RetiredKeys{Party: "XA", Store: n.Store, Group: n.Group},
 		unseal:  func(use func(*keys.SealingPrivate) error) error { return use(w.A.Sealing) }}
 	return &relay{party: "XA", store: n.Store, envelopes: ev, refused: refused}
 }

@@ -73,7 +73,7 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 
 // ScrubAt makes a node scrub its ledger files at this interval, at full speed.
 func (o *Options) ScrubAt(every time.Duration) {
-	o.scrub = &integrity.Pace{Every: every, Rate: 1 << 40}
+	o.scrub = &integrity.ScrubPace{Every: every, Rate: 1 << 40}
 }
 
 // Entry reads an entry of the node's log from its files.
@@ -227,7 +227,7 @@ func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt 
 func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 	for n.peers.deliverer.current.Load() == nil && n.ctx.Err() == nil {
 		// its term may just have begun
-		sleep.For(n.ctx, time.Millisecond)
+		sleep.Sleep(n.ctx, time.Millisecond)
 	}
 	x := n.peers.deliverer.current.Load().senderFor(peer)
 	x.mu.Lock()
@@ -242,7 +242,7 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 	}
 	return func() {
 		for !x.pool.full.Load() && n.ctx.Err() == nil {
-			sleep.For(n.ctx, time.Millisecond)
+			sleep.Sleep(n.ctx, time.Millisecond)
 		}
 		x.mu.Lock()
 		defer x.mu.Unlock()

@@ -97,7 +97,7 @@ func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool
 // refuseDataFromBeforeGrowth refuses data from the time when this node was alone, if an import on
 // this machine has since made the group larger. The node would elect itself, take the directory
 // from its folder, and call the other nodes. Raft could then put the old log in place of theirs.
-func refuseDataFromBeforeGrowth(cfg *config.Config, docs *documents.View) error {
+func refuseDataFromBeforeGrowth(cfg *config.Config, docs *documents.Documents) error {
 	if _, err := os.Stat(filepath.Join(cfg.Data, recovery.RestoredFile)); err == nil {
 		return nil // people have chosen this data, and the node adds no member before it has heard its peers
 	}

@@ -25,13 +25,13 @@ type leader struct {
 	store     *store.Store
 	group     *group.Group
 	clock     *group.ClockGuard
-	docs      *documents.View
+	docs      *documents.Documents
 	deliverer *deliverer
 	pager     *pager.Pager
 	checker   *readiness.Checker
 	log       *slog.Logger
 	now       func() hotline.Time
-	pulse     *pulse.Monitor
+	pulse     *pulse.PulseMonitor
 
 	compose      composeFunc
 	maySign      func() error
@@ -78,7 +78,7 @@ func (l *leader) enqueueEffects(list []ledger.Effect) {
 	select {
 	case l.effects <- list:
 	default:
-		wake.Up(l.overflow)
+		wake.Wake(l.overflow)
 	}
 }
 
@@ -136,7 +136,7 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 			}
 			continue
 		}
-		wake.Up(tick)
+		wake.Wake(tick)
 	}
 }
 
@@ -149,7 +149,7 @@ const retryInterval = 5 * time.Second
 // leader that gave up would block its group.
 func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 	maySign := true
-	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
+	for logged := false; ctx.Err() == nil; sleep.Sleep(ctx, group.RetryPause) {
 		// A leader that may not sign has proposed nothing since its last barrier. More barriers
 		// would keep its followers catching up, and so hide that they cannot sign either.
 		var err error
@@ -185,7 +185,7 @@ func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 // Any other leader that cannot sign stays: its successor would have the same log, might not have
 // heard of the lost entries, and would fork it.
 func (l *leader) handOverIfRestored(ctx context.Context) {
-	if !l.unconfirmed() || len(l.group.OtherNodes()) == 0 || !sleep.For(ctx, time.Second) {
+	if !l.unconfirmed() || len(l.group.OtherNodes()) == 0 || !sleep.Sleep(ctx, time.Second) {
 		return
 	}
 	if err := l.group.TransferLeadership(ctx); err != nil {
@@ -292,7 +292,7 @@ func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 		return
 	}
 	if l.maySign() != nil { // the deadline fires once signing is possible, and keeps its due time
-		sleep.Second(ctx)
+		sleep.SleepToSecond(ctx)
 		return
 	}
 	c := &ledger.Command{Type: ledger.Tick}
@@ -303,11 +303,11 @@ func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 	case ctx.Err() != nil:
 	case err != nil:
 		l.log.Warn("a deadline could not be committed yet", "due", due, "why", err)
-		sleep.For(ctx, group.RetryPause)
+		sleep.Sleep(ctx, group.RetryPause)
 	case r.Time < due && pending && next <= due:
 		// No quorum of clocks confirms this node's time, so the deadline has to wait.
 		l.group.ReportNoClockQuorum(c)
-		sleep.For(ctx, group.RetryPause)
+		sleep.Sleep(ctx, group.RetryPause)
 	}
 }
 

@@ -28,7 +28,7 @@ func TestStatementOfTheGroupIsTriedAgain(t *testing.T) {
 			}
 		})
 		defer queue.stop()
-		l := &leader{store: n.Store, now: nodetest.Now, pulse: new(pulse.Monitor)}
+		l := &leader{store: n.Store, now: nodetest.Now, pulse: new(pulse.PulseMonitor)}
 		nodetest.Go(t, func(ctx context.Context) { l.effectLoop(ctx, new(senders), queue, nil) })
 		time.Sleep(11 * time.Second)
 		if tries.Load() != 2 {
@@ -143,7 +143,7 @@ func TestDeadlineIsNoticedAfterAClockJump(t *testing.T) {
 			proposed.Store(true)
 			return hotline.Refuse(hotline.CodeNotLeader, "the test needs no commit")
 		}
-		l := &leader{store: n.Store, log: nodetest.Log, now: now, pulse: new(pulse.Monitor),
+		l := &leader{store: n.Store, log: nodetest.Log, now: now, pulse: new(pulse.PulseMonitor),
 			group: group.New(group.Config{Prepare: prepare}), maySign: func() error { return nil }}
 		nodetest.Go(t, func(ctx context.Context) { l.deadlineLoop(ctx, nil) })
 		synctest.Wait()

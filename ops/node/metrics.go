@@ -246,7 +246,7 @@ func (n *Node) Registry() *prometheus.Registry { return n.metrics.registry }
 // node is stuck and its group can do without it.
 func (n *Node) Alive() {
 	n.store.View(func(*ledger.State) {})
-	for n.local.handOver.ShouldRestart(n.ctx) && sleep.Second(n.ctx) {
+	for n.local.handOver.ShouldRestart(n.ctx) && sleep.SleepToSecond(n.ctx) {
 	}
 }
 

@@ -54,14 +54,14 @@ type Options struct {
 	// call ServeParser first in its main function.
 	ConfineParsers bool
 	// Turned is only for the tests of this module, which freeze a loop of the node in it.
-	Turned pulse.Hook
+	Turned pulse.PulseHook
 
 	// how long a confined parser may take; 0 means parseLimit
 	parseLimit time.Duration
 	// a test sleeps in it to delay synced writes; may be nil
 	slowDisk func()
 	// pace of the integrity scan; nil means the default
-	scrub *integrity.Pace
+	scrub *integrity.ScrubPace
 	// rate limit of file transfers; 0 means hotline.FileRate
 	fileRate int
 	// reads wall time and uptime; nil derives both from Now
@@ -73,20 +73,20 @@ type Node struct {
 	cfg      *config.Config
 	opt      Options
 	log      *slog.Logger
-	clock    *steady.Clock // the source of opt.Now
+	clock    *steady.SteadyClock // the source of opt.Now
 	metrics  *metrics
 	logQueue *logqueue.Queue // holds the lines of log
-	pulse    pulse.Monitor
+	pulse    pulse.PulseMonitor
 	joins    bool // the node has started without a log, and gets it from its group
 
 	// The components. Each guards its own state.
 	store    *store.Store
 	group    *group.Group
-	docs     *documents.View
-	roster   *roster.Tracker
+	docs     *documents.Documents
+	roster   *roster.RosterTracker
 	keys     *keyring.Keyring
 	rotation *keyring.Rotation
-	heads    *heads.Guard
+	heads    *heads.Heads
 	hold     *heads.Hold
 	members  *membership.Manager
 	moves    membership.AddressCheck
@@ -116,7 +116,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	if opt.readings == nil {
 		opt.readings = steady.WallAndUptime(opt.Now)
 	}
-	clock := steady.New(opt.readings)
+	clock := steady.NewSteadyClock(opt.readings)
 	opt.Now = clock.Now
 	n := &Node{cfg: cfg, opt: opt, clock: clock, started: make(chan struct{})}
 	n.log, n.logQueue = logqueue.New(opt.Logger.With("node", cfg.Node))

@@ -71,7 +71,7 @@ func (p *party) untilOutsideCosigned(t *testing.T, i int, size uint64) {
 func TestRealOutsideWitness(t *testing.T) {
 	long.Test(t, "it starts a witness's process")
 	t.Parallel()
-	witness := litewitness.Start(t)
+	witness := litewitness.StartWitness(t)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	for _, p := range w.parties {

@@ -89,7 +89,7 @@ func (r *recoverer) saveRecoveryRecord() error {
 }
 
 func (r *recoverer) loadKeys() (*keyring.Keyring, error) {
-	return loadCheckedKeys(r.cfg, &documents.View{Party: hotline.Party(r.cfg.Party), Folder: r.docs}, r.opt.Passphrase, false)
+	return loadCheckedKeys(r.cfg, &documents.Documents{Party: hotline.Party(r.cfg.Party), Folder: r.docs}, r.opt.Passphrase, false)
 }
 
 // lostGeneration returns the generation that is being recovered. The newest directory may name the
@@ -341,7 +341,7 @@ func (r *recoverer) writeDataDir(dir string, record *recovery.Record, sources []
 	for _, s := range sources {
 		withAddresses = append(withAddresses, s.dir)
 	}
-	if err := addresses.Gather(dir, withAddresses); err != nil {
+	if err := addresses.GatherAddresses(dir, withAddresses); err != nil {
 		return err
 	}
 	if log != nil {

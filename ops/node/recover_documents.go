@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/party/ceremony"
@@ -109,7 +110,7 @@ func hasNewerDirectory(dir string, docs *ceremony.Documents, party hotline.Party
 // peekAtBackupState returns the ledger's state in a backup, or nil if it cannot be read. The state
 // is not verified, but each document in it has its signatures.
 func peekAtBackupState(dir string) *ledger.State {
-	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupState), hotline.MaxBackupState)
+	raw, err := chain.ReadFile(filepath.Join(dir, hotline.BackupState), hotline.MaxBackupState)
 	if err == nil {
 		raw, err = ledger.OpenBackup(raw, func([]byte) ([]byte, error) { return nil, nil })
 	}

@@ -41,7 +41,7 @@ func (r *recoverer) awaitHeads(ctx context.Context, n *Node, wait time.Duration)
 	mayAnswer := func(p hotline.Party) bool {
 		return r.docs.Directory(p) != nil && r.docs.Directory(p).KeepsLog() && !settled[p]
 	}
-	for n.group.AwaitLog(ctx); ; sleep.For(ctx, 100*time.Millisecond) {
+	for n.group.AwaitLog(ctx); ; sleep.Sleep(ctx, 100*time.Millisecond) {
 		if n.heads.CopyPeerHeadsTo(r.record); ctx.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
 			return
 		}

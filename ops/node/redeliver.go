@@ -121,7 +121,7 @@ func (x *sender) redeliverAll(firstOfGeneration *hotline.SignedDirectory, list [
 			return out == link.Receipted || out == link.Refused
 		})
 		x.redelivery.setProgress(firstOfGeneration, list, refused)
-		if len(list) == 0 || !sleep.For(x.pool.ctx, redeliverPause) {
+		if len(list) == 0 || !sleep.Sleep(x.pool.ctx, redeliverPause) {
 			return
 		}
 	}

@@ -33,8 +33,8 @@ type relay struct {
 	recorder  *relayRecorder
 	log       *slog.Logger
 	now       func() hotline.Time
-	roster    *roster.Tracker
-	pulse     *pulse.Monitor
+	roster    *roster.RosterTracker
+	pulse     *pulse.PulseMonitor
 	refused   *prometheus.CounterVec
 	wake      <-chan struct{} // signals a FLASH for a peer whose line is down
 	// awaitHellos returns once signatures are no longer held back.

@@ -40,7 +40,7 @@ func TestRemovedDataGivesNoReceipt(t *testing.T) {
 				}
 				select {
 				case stop := <-stops:
-					if !errors.Is(stop.why, inplace.ErrGone) {
+					if !errors.Is(stop.why, inplace.ErrFileGone) {
 						t.Errorf("the node stopped with %v", stop.why)
 					}
 				case <-time.After(deadline):

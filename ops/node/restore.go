@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/hotline/replica"
@@ -119,7 +120,7 @@ func restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 // openBackupForNode verifies a backup with the keys and documents of a node.
 func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
 	log *slog.Logger) (*openedBackup, error) {
-	k, err := loadCheckedKeys(cfg, &documents.View{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
+	k, err := loadCheckedKeys(cfg, &documents.Documents{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +165,7 @@ func raftServerByName(d *hotline.SignedDirectory, name string) replica.Server {
 }
 
 func readBackupCheckpoint(dir string) ([]byte, error) {
-	return ceremony.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
+	return chain.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 }
 
 // ConfirmWithoutPeers lets a restored node sign although its peers cannot be asked. If a peer holds
@@ -189,7 +190,7 @@ type openedBackup struct {
 // openBackup verifies a backup. decryptWorkingState decrypts the sealed triage queue and drafts.
 func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirectory,
 	decryptWorkingState func([]byte) ([]byte, error)) (*openedBackup, error) {
-	raw, err := ceremony.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
+	raw, err := chain.ReadFile(filepath.Join(dir, hotline.BackupManifest), hotline.MaxBackupManifest)
 	if err != nil {
 		return nil, err
 	}
@@ -230,7 +231,7 @@ func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirecto
 }
 
 func (b *openedBackup) loadAndVerifyState(dir string, open func([]byte) ([]byte, error)) (err error) {
-	if b.state, err = ceremony.ReadFile(filepath.Join(dir, hotline.BackupState), hotline.MaxBackupState); err != nil {
+	if b.state, err = chain.ReadFile(filepath.Join(dir, hotline.BackupState), hotline.MaxBackupState); err != nil {
 		return err
 	}
 	m := b.manifest

@@ -47,7 +47,7 @@ func TestBackupOfAnotherHistoryIsRefused(t *testing.T) {
 // Promise: a restored data directory survives a power cut with its entries, and never appears
 // without the mark that keeps the node from signing.
 func TestRestoredDirectorySurvivesAPowerCut(t *testing.T) {
-	b, disk, log := backupOfOneEntry(t), powercut.Watch(t), slog.New(slog.DiscardHandler)
+	b, disk, log := backupOfOneEntry(t), powercut.WatchDisk(t), slog.New(slog.DiscardHandler)
 	data := filepath.Join(disk.Dir, "data")
 	for _, image := range disk.During(func() {
 		err := errors.Join(b.loadAndVerifyState(b.dir, unsealed), b.loadAndVerifyEntries(b.dir),
@@ -78,7 +78,7 @@ func TestRestoredDirectorySurvivesAPowerCut(t *testing.T) {
 
 // Promise: the leave to found a group survives a power cut, so that the next start can try again.
 func TestLeaveToFoundSurvivesAPowerCut(t *testing.T) {
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	err := writeBootstrapMarker(&config.Config{Data: disk.Dir})
 	if _, kept := disk.Cut(powercut.Luck{})[foundMark]; !kept || err != nil {
 		t.Errorf("the mark is lost: %v", err)

@@ -40,15 +40,15 @@ type localServices struct {
 	reloading sync.Mutex // held while the channels are replaced
 	pager     *pager.Pager
 	standIn   pager.StandIn
-	addresses *addresses.Book
-	heartbeat heartbeat.Sender
+	addresses *addresses.AddressBook
+	heartbeat heartbeat.Heartbeat
 	handOver  deputy.HandOver
 	board     *board.Board
 	sensors   sensors.Tailer
 	witness   witness.Witness
 	collector witness.Collector
 	cosigned  witness.HeadCache
-	record    record.Server
+	record    record.PublicRecord
 	backups   *backups.Monitor
 	verifier  integrity.Verifier
 	scrubber  integrity.Scrubber
@@ -60,7 +60,7 @@ type localServices struct {
 // openServices wires the services. The store, the line and the Raft member must be open.
 func (n *Node) openServices() (err error) {
 	m := n.metrics
-	n.local.addresses, err = addresses.Open(addresses.Config{Node: n.cfg, Docs: n.docs, Group: n.group,
+	n.local.addresses, err = addresses.OpenAddressBook(addresses.AddressConfig{Node: n.cfg, Docs: n.docs, Group: n.group,
 		Channels: n.local.channels, Log: n.log,
 		Replaced: func(channel, officer string) { n.local.pager.RecordTest(channel, officer, true) }})
 	if err != nil {
@@ -75,7 +75,7 @@ func (n *Node) openServices() (err error) {
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Shared:   func() attention.Shared { return n.local.board.Shared() },
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds})
-	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
+	n.local.heartbeat = heartbeat.Heartbeat{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
 	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,
 		Stuck: n.pulse.Stuck, Fit: n.isFitToLead, Disk: &n.pulse.Disk}
@@ -100,7 +100,7 @@ func (n *Node) openServices() (err error) {
 	if err := n.local.sensors.Start(n.startGoroutine); err != nil {
 		return err
 	}
-	n.local.record = record.Server{Store: n.store, Log: n.log, Newest: n.local.cosigned.Newest, Requests: m.record}
+	n.local.record = record.PublicRecord{Store: n.store, Log: n.log, Newest: n.local.cosigned.Newest, Requests: m.record}
 	return n.local.record.Start(n.cfg.Record.Listen)
 }
 
@@ -175,7 +175,7 @@ func (n *Node) startAfterReplay(loop func(context.Context)) {
 
 // replay tries to catch up with the group until it succeeds once, or ctx ends.
 func (n *Node) replay(ctx context.Context) {
-	for n.group.CatchUp(ctx) != nil && sleep.Second(ctx) {
+	for n.group.CatchUp(ctx) != nil && sleep.SleepToSecond(ctx) {
 	}
 }
 

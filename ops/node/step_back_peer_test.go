@@ -81,7 +81,7 @@ func startHostilePeer(w *network, h hostility) *hostilePeer {
 
 	var flapping sync.WaitGroup
 	flapping.Go(func() {
-		for h == inventsHeadsAndFlaps && sleep.For(t.Context(), 2*time.Second) {
+		for h == inventsHeadsAndFlaps && sleep.Sleep(t.Context(), 2*time.Second) {
 			p.line.SetPeers(nil)
 			p.line.SetPeers(peers)
 		}

@@ -140,10 +140,10 @@ func (s *simulation) newHost() string {
 func serveHTTP(t *testing.T, handler http.HandlerFunc) *httptest.Server {
 	var server *httptest.Server
 	if s := simulationOf(t); s != nil {
-		server = &httptest.Server{Listener: s.listen(), Config: &http.Server{Handler: posted.Whole(handler)}}
+		server = &httptest.Server{Listener: s.listen(), Config: &http.Server{Handler: posted.WholeRequest(handler)}}
 		server.Start()
 	} else {
-		server = httptest.NewServer(posted.Whole(handler))
+		server = httptest.NewServer(posted.WholeRequest(handler))
 	}
 	t.Cleanup(server.Close)
 	return server

@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/lineage"
 	"example.org/hotline/ops/officer/fault"
@@ -48,7 +49,7 @@ func (s *Session) newestDocuments() acceptedDocuments {
 
 // readAccepted returns the zero value if the file is missing or damaged: the group is then asked.
 func (s *Session) readAccepted() (a acceptedDocuments) {
-	text, err := ceremony.ReadFile(filepath.Join(s.Settings.Home, acceptedFile), 1024)
+	text, err := chain.ReadFile(filepath.Join(s.Settings.Home, acceptedFile), 1024)
 	if err != nil || json.Unmarshal(text, &a) != nil || a.Convention != s.Documents.Convention().ID.String() {
 		return acceptedDocuments{}
 	}
@@ -66,7 +67,7 @@ func (s *Session) Update(ctx context.Context) (err error) {
 	}
 	confirmed := known == s.newestDocuments()
 	if confirmed || !held.KeepsLog() {
-		err = s.connection().StreamDocuments(ctx, req, s.addDocumentOfGroup)
+		err = s.Connection().StreamDocuments(ctx, req, s.addDocumentOfGroup)
 	} else {
 		confirmed, err = s.compareWithGroup(ctx, req, known)
 	}
@@ -83,7 +84,7 @@ func (s *Session) Update(ctx context.Context) (err error) {
 		text, _ := json.Marshal(newest)
 		_ = keys.Replace(filepath.Join(s.Settings.Home, acceptedFile), text, 0o600)
 	}
-	if lineage.Any(s.Documents.Conventions) {
+	if lineage.HasReplacement(s.Documents.Conventions) {
 		s.noteLongKnownKeys(ctx, err == nil && held.KeepsLog())
 	}
 	return err
@@ -111,7 +112,7 @@ func (s *Session) compareWithGroup(ctx context.Context, req *desk.DocumentsReque
 	if req.Convention > inForce.Version {
 		req.Convention = 0 // any other older version would count as a desk that refuses the amendment
 	}
-	sent, err := s.connection().FetchDocuments(ctx, req)
+	sent, err := s.Connection().FetchDocuments(ctx, req)
 	if err != nil {
 		return false, err
 	}

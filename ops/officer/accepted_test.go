@@ -28,18 +28,18 @@ func TestDeskFollowsItsGroupButNeverBack(t *testing.T) {
 	one, two, three := a.Directory(1).Raw, a.Directory(2).Raw, a.Directory(3).Raw
 	draft.Version, draft.Previous, draft.ValidFrom = 2, first.Hash, draft.ValidFrom+3600_000
 	amended := hotlinetest.Amend(first, draft, a, b)
-	home := t.TempDir()
+	homeDir := t.TempDir()
 	for _, raw := range [][]byte{first.Raw, amended.Raw, one, two, three} {
-		if _, err := ceremony.StoreDocument(home, raw); err != nil {
+		if _, err := ceremony.StoreDocument(homeDir, raw); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, group := range []groupWith{{first.Raw, two}, {first.Raw, one}} {
-		docs, err := ceremony.LoadDocuments(home, first.ID)
+		docs, err := ceremony.LoadDocuments(homeDir, first.ID)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &Session{Settings: &profile.Settings{Party: "XA", Home: home, Documents: home}, Documents: docs,
+		s := &Session{Settings: &profile.Settings{Party: "XA", Home: homeDir, Documents: homeDir}, Documents: docs,
 			Client: desk.Local(desk.Officer{Name: "XA-L1", Roles: hotline.Roles}, group)}
 		defer s.Close()
 		err = s.Update(t.Context())

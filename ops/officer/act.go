@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -57,8 +56,8 @@ type Act struct {
 type Part struct {
 	// A new statement has the first two, and a draft to release the third.
 	Message  *compose.Message
-	Unsigned *sign.Unsigned
-	Draft    *view.Draft
+	Unsigned *Unsigned
+	Draft    *history.Draft
 
 	Skipped bool       // set it to leave a draft waiting
 	Sent    *view.Sent // nil until our group has it
@@ -160,12 +159,12 @@ func (a *Act) checkForNews(ctx context.Context, shown *SigningReview) error {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	c := a.session.Composer()
-	news := review.FreshNews(shown, func(d *view.Draft) (*review.Check, error) {
+	news := review.FreshNews(shown, func(d *history.Draft) (*review.Check, error) {
 		found, _, err := c.checkDraft(ctx, messageOfDraft(d), d)
 		return found, err
 	})
 	if news == nil {
-		news = review.Again(shown, &c.identity, func(h *hotline.Header) history.Circumstances {
+		news = review.Again(shown, &c.Profile, func(h *hotline.Header) history.Circumstances {
 			return c.query.EarlierReports(ctx, h)
 		})
 	}

@@ -112,11 +112,11 @@ func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Par
 		// Only these roles may both read and sign lists of contacts and of networks.
 		return nil, fault.Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")
 	}
-	contacts, _, err := s.log.ContactsByParty(ctx)
+	contacts, _, err := s.ContactsByParty(ctx)
 	if err != nil {
 		return nil, err
 	}
-	networks, _, err := s.log.NetworksByParty(ctx)
+	networks, _, err := s.NetworksByParty(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -24,7 +23,7 @@ import (
 //
 // A refusal of one draft holds up no other. Lists of sources leave last, and not without their
 // requests, which must come before them in drafts.
-func (s *Session) PrepareRelease(drafts ...*view.Draft) *Act {
+func (s *Session) PrepareRelease(drafts ...*history.Draft) *Act {
 	a := s.newAct(release{})
 	for _, d := range drafts {
 		a.Parts = append(a.Parts, &Part{Draft: d})
@@ -45,11 +44,11 @@ func (release) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningR
 	for n, part := range slices.Backward(a.Parts) {
 		d := part.Draft
 		each[n] = c.ReviewDraft(query.WithWholeList(ctx, listed[d.Statement.ID]), p, d)
-		if draft.IsList(d) {
+		if draft.IsDraftedList(d) {
 			listed[*d.Statement.Header.Re] = each[n].Listed
 		}
 	}
-	return review.Concat(&c.identity, each), nil
+	return review.Concat(&c.Profile, each), nil
 }
 
 func (release) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
@@ -79,14 +78,14 @@ func (release) sign(ctx context.Context, a *Act, r *SigningReview, given Consent
 func (s *Signer) signAhead(ctx context.Context, parts []*Part, given Consent) {
 	mayGoAhead := func(p *Part) bool {
 		d := p.Draft
-		return p.Err == nil && (d.Statement.Header.Kind == hotline.KindInquiry && d.Further == nil || draft.IsList(d))
+		return p.Err == nil && (d.Statement.Header.Kind == hotline.KindInquiry && d.Further == nil || draft.IsDraftedList(d))
 	}
 	if len(parts) < 2 || !slices.ContainsFunc(parts, mayGoAhead) {
 		return
 	}
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	ctx, _, err := query.TakeSnapshot(ctx, s.log)
+	ctx, _, err := query.TakeSnapshot(ctx, s.Log)
 	if err != nil {
 		return // each release then meets the failure itself
 	}
@@ -99,11 +98,11 @@ func (s *Signer) signAhead(ctx context.Context, parts []*Part, given Consent) {
 
 func (s *Signer) releaseInOrder(ctx context.Context, parts []*Part, given Consent) {
 	unsent := map[hotline.ID]error{}
-	var outage sign.Outage
+	var outage Outage
 	for _, lists := range []bool{false, true} {
 		for _, p := range parts {
 			d := p.Draft
-			if draft.IsList(d) != lists {
+			if draft.IsDraftedList(d) != lists {
 				continue
 			}
 			if lists && p.Err == nil {
@@ -130,25 +129,25 @@ func (s *Signer) release(ctx context.Context, p *Part, given Consent) (err error
 	for _, further := range d.Further {
 		bodies = append(bodies, further.Body)
 	}
-	s.sign.Remember(p.signed, bodies)
-	if p.Sent, err = s.sign.SendAll(ctx, p.signed, ""); err != nil {
+	s.remember(p.signed, bodies)
+	if p.Sent, err = s.sendAll(ctx, p.signed, ""); err != nil {
 		return s.explainRefusedRelease(d, err)
 	}
 
 	// Only a request that names networks can be about a hit.
 	if q, asks := d.Body.(*hotline.Inquiry); asks && len(q.Networks) > 0 && s.MayTriage() {
-		s.sign.DismissHitsAskedAbout(ctx, d)
+		s.dismissHitsAskedAbout(ctx, d)
 	}
 	return nil
 }
 
-func (s *Signer) explainRefusedRelease(d *view.Draft, err error) error {
+func (s *Signer) explainRefusedRelease(d *history.Draft, err error) error {
 	h := &d.Statement.Header
 	switch code := hotline.Code(fault.Explain(err).Code); {
 	case code == hotline.CodeConvention && h.ConventionVersion < s.Convention().Version:
 		id := d.Statement.ID.Short()
 		return fault.Say(code, "hotline withdraw "+id+" removes it", "draft-before-amendment", "id", id)
-	case code == hotline.CodeCase && draft.IsList(d):
+	case code == hotline.CodeCase && draft.IsDraftedList(d):
 		id := h.Re.Short()
 		return fault.Say(code, "hotline release "+id+" releases both", "list-before-request", "id", id)
 	}
@@ -157,31 +156,31 @@ func (s *Signer) explainRefusedRelease(d *view.Draft, err error) error {
 
 // countersign checks a draft once more, and signs it with all its parts. It refuses a draft that
 // was withdrawn while this officer read it, but not one that has left without an answer.
-func (s *Signer) countersign(ctx context.Context, d *view.Draft, given Consent) (signed [][]byte, err error) {
-	n := needs.ToSign(&d.Statement.Header, d.Body)
+func (s *Signer) countersign(ctx context.Context, d *history.Draft, given Consent) (signed [][]byte, err error) {
+	n := needs.NeedsToSign(&d.Statement.Header, d.Body)
 	n.Status, n.Recent = false, nil // only cautions read these
-	s.log.Expect(ctx, n)
-	_, err = s.log.FindDraft(ctx, d.Statement.ID.String())
+	s.Expect(ctx, n)
+	_, err = s.FindDraft(ctx, d.Statement.ID.String())
 	if err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, err
 	}
 
 	found, ordered, err := s.session.Composer().checkDraft(ctx, messageOfDraft(d), d)
 	if err == nil && ordered {
-		err = s.log.CheckTurnAgain(ctx, d)
+		err = s.CheckTurnAgain(ctx, d)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.sign.Countersign(d, found, given)
+	return s.countersignParts(d, found, given)
 }
 
 // ReviewDraft reviews a draft, with its further parts, for the officer who releases it. If the
 // release would be refused, a caution says why.
-func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.Draft) *SigningReview {
+func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *history.Draft) *SigningReview {
 	m := messageOfDraft(d)
 	part := review.Part{Message: m, Header: d.Whole().Header}
-	for _, x := range append([]*view.Draft{d}, d.Further...) {
+	for _, x := range append([]*history.Draft{d}, d.Further...) {
 		part.Signed = append(part.Signed, &x.Statement.Header)
 	}
 	var err error
@@ -191,12 +190,12 @@ func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.D
 	if compose.KnownOf(m) == nil && m.Case != nil && err != nil {
 		compose.SetCase(m, history.Unread(*m.Case, s.Party()))
 	}
-	if !draft.IsList(d) {
+	if !draft.IsDraftedList(d) {
 		return reviewParts(ctx, &s.query, p, part)
 	}
 
 	f := new(review.ListFile)
-	var drafts []view.Draft
+	var drafts []history.Draft
 	if f.Rows, f.Err = query.ReadList(ctx, s.query.Log, d.Body); f.Err == nil {
 		f.Owners, f.Err = s.query.ReadAddressOwners(ctx)
 	}
@@ -209,7 +208,7 @@ func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.D
 	return r
 }
 
-func messageOfDraft(d *view.Draft) *compose.Message {
+func messageOfDraft(d *history.Draft) *compose.Message {
 	h := &d.Whole().Header
 	return &compose.Message{Kind: h.Kind, To: h.To, Notify: h.Notify, Case: h.Case, Re: h.Re, Body: d.Body}
 }

@@ -13,11 +13,9 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -69,11 +67,11 @@ func (s *Session) PrepareResend(ctx context.Context, id, releaser string) (*Act,
 // DismissLost gives up something that [Reader.Lost] lists, and returns its id. That ends the alarm
 // at this desk, and removes its copy.
 func (s *Signer) DismissLost(id string) (dismissed hotline.ID, _ error) {
-	record, err := s.log.FindLost(id)
+	record, err := s.FindLost(id)
 	if err != nil {
 		return dismissed, err
 	}
-	return record.Statement.ID, s.log.Kept().Remove(record.Statement.ID)
+	return record.Statement.ID, s.Kept().Remove(record.Statement.ID)
 }
 
 // checkKept looks for receipts and losses when a session connects. Unless the command lists what
@@ -111,7 +109,7 @@ func (x *resend) checkStillLost(ctx context.Context) error {
 		return err
 	}
 	since := desk.InboxRequest{Kinds: []hotline.Kind{st.Header.Kind}, Since: min(st.Header.Issued, x.record.Taken)}
-	x.log.Conn.Client.Expect(ctx, needs.Gather(since, desk.OnlyOurs, needs.MostReports))
+	x.log.Conn.Client.Expect(ctx, needs.GatherRequest(since, desk.OnlyOurs, needs.MostReports))
 	err = x.log.Conn.ScanLog(ctx, since, func(it *desk.InboxItem) (bool, error) {
 		if it.Direction != desk.Sent || !seq.Overlap(it.To, x.record.Awaited()) {
 			return true, nil
@@ -262,7 +260,7 @@ func (x *resend) asSigned(ctx context.Context, c *Composer) (parts []*Part, err 
 				return nil, err
 			}
 		}
-		u, err := sign.AsSigned(st, body, found)
+		u, err := AsSigned(st, body, found)
 		if err != nil {
 			return nil, err
 		}
@@ -298,7 +296,7 @@ func (x *resend) writeAnew(ctx context.Context, c *Composer, releaser string) (p
 		if err != nil {
 			return nil, err
 		}
-		planned, err := sign.Planned(u)
+		planned, err := Planned(u)
 		if err != nil {
 			return nil, err
 		}
@@ -347,7 +345,7 @@ func (x *resend) messageAnew(st *hotline.Statement, releaser string) (m *compose
 // another if that one can no longer release.
 func (x *resend) findReleaser(h *hotline.Header, name string) (*hotline.Officer, error) {
 	var able []string
-	for _, c := range profile.ReleaserChoices(&x.log.Profile, h.Kind.Rules()) {
+	for _, c := range x.log.ReleaserChoices(h.Kind.Rules()) {
 		able = append(able, c.Answer)
 	}
 	if name == "" {

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -31,7 +30,7 @@ func (s *Session) Prepare(ctx context.Context, f *form.Form, subjectID string, a
 func (s *Session) PrepareMessages(ctx context.Context, list ...*compose.Message) (*Act, error) {
 	a := s.newAct(newStatements{})
 	for _, m := range list {
-		if err := s.courier().SendFile(ctx, m); err != nil {
+		if err := s.Courier().SendFile(ctx, m); err != nil {
 			return nil, err
 		}
 		u, err := s.Composer().Seal(ctx, m)
@@ -89,7 +88,7 @@ func (a *Act) ReviewOfEarlier(b *codebook.Book) *SigningReview {
 // draft. The file goes to our group at once.
 func (s *Session) PrepareList(ctx context.Context, sample *hotline.Statement, rows []hotline.TrafficRow,
 	cosigner *hotline.Officer, issued hotline.Time) (*Act, error) {
-	u, err := (&sign.Sealer{Log: s.Log()}).SealList(ctx, sample, rows, cosigner, issued)
+	u, err := (&Sealer{Log: s.Log()}).SealList(ctx, sample, rows, cosigner, issued)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +134,7 @@ func (newStatements) review(ctx context.Context, a *Act, p *view.Formatter) (*Si
 	if len(each) == 1 {
 		return each[0], nil
 	}
-	return review.Concat(&c.identity, each), nil
+	return review.Concat(&c.Profile, each), nil
 }
 
 func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
@@ -144,7 +143,7 @@ func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given
 			return err
 		}
 	}
-	signer := a.session.Signer().sign
+	signer := a.session.Signer()
 	for _, part := range a.Parts {
 		if part.Sent != nil {
 			continue
@@ -160,9 +159,9 @@ func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given
 }
 
 // sign signs a new statement, unless an earlier attempt has.
-func (p *Part) sign(by *sign.Signer, given Consent) (err error) {
+func (p *Part) sign(by *Signer, given Consent) (err error) {
 	if p.signed == nil {
-		if p.signed, err = by.Sign(p.Unsigned, given); err != nil {
+		if p.signed, err = by.signParts(p.Unsigned, given); err != nil {
 			return err
 		}
 	}
@@ -170,19 +169,19 @@ func (p *Part) sign(by *sign.Signer, given Consent) (err error) {
 	for _, u := range p.Unsigned.Further {
 		bodies = append(bodies, u.Body)
 	}
-	by.Remember(p.signed, bodies)
+	by.remember(p.signed, bodies)
 	return nil
 }
 
-func (x newStatements) send(ctx context.Context, by *sign.Signer, p *Part) (*view.Sent, error) {
+func (x newStatements) send(ctx context.Context, by *Signer, p *Part) (*view.Sent, error) {
 	if x.once {
-		return by.SendOnce(ctx, p.signed[0])
+		return by.sendOnce(ctx, p.signed[0])
 	}
 	var hitKey string
 	if p.Message != nil && p.Message.Hit != nil {
 		hitKey = p.Message.Hit.Key
 	}
-	return by.SendAll(ctx, p.signed, hitKey)
+	return by.sendAll(ctx, p.signed, hitKey)
 }
 
 // reviewMessage reviews a message for its author.

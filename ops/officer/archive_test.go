@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -52,8 +53,8 @@ func offline(t *testing.T, joins hotline.Time) (a, d *hotlinetest.Party, homes [
 	must(os.WriteFile(filepath.Join(root, "pass"), []byte("only for tests\n"), 0o600))
 	for _, post := range []string{"O1", "L1", "R1", "O2"} {
 		name := d.Name(post)
-		home := filepath.Join(root, name)
-		documents := filepath.Join(home, "documents")
+		homeDir := filepath.Join(root, name)
+		documents := filepath.Join(homeDir, "documents")
 		must(os.MkdirAll(documents, 0o700))
 		for _, raw := range append(versions, c.Raw, d.Directory(1).Raw) {
 			// XA's directory arrives with the first envelope
@@ -62,15 +63,15 @@ func offline(t *testing.T, joins hotline.Time) (a, d *hotlinetest.Party, homes [
 		}
 		key, err := d.Officer(post).Encrypt(keys.PurposeOfficer, []byte("only for tests"), keys.TestnetCost())
 		must(err)
-		must(keys.Write(filepath.Join(home, "officer.key"), key))
+		must(keys.Write(filepath.Join(homeDir, "officer.key"), key))
 		sealing, err := d.Sealing.Encrypt(keys.PurposeSealing, []byte("only for tests"), keys.TestnetCost())
 		must(err)
-		must(keys.Write(filepath.Join(home, "sealing.key"), sealing))
-		must(os.WriteFile(filepath.Join(home, profile.SettingsFile),
+		must(keys.Write(filepath.Join(homeDir, "sealing.key"), sealing))
+		must(os.WriteFile(filepath.Join(homeDir, profile.SettingsFile),
 			fmt.Appendf(nil, "party = 'XD'\nofficer = '%s'\nkey = 'officer.key'\nsealing = 'sealing.key'\n"+
 				"passphrase = 'file:../pass'\nsealing_passphrase = 'file:../pass'\narchive = '../archive'\nconvention = '%s'\n",
 				name, c.ID), 0o600))
-		homes = append(homes, home)
+		homes = append(homes, homeDir)
 	}
 	return a, d, homes
 }
@@ -152,7 +153,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	liaison.Now = then
 	v, st, body, err := liaison.Reader().Read(ctx, alert.Statement.ID.String())
-	if err != nil || view.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != view.Verified {
+	if err != nil || history.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != view.Verified {
 		t.Fatalf("%+v, %v", body, err)
 	}
 	m, err := liaison.Composer().Acknowledge(v, st, &hotline.Note{})
@@ -242,7 +243,7 @@ func TestPartyWithoutNodesWaitsUntilItJoins(t *testing.T) {
 	for at, want := range map[hotline.Time]hotline.Code{day - 1000: hotline.CodeConvention, day: ""} {
 		at += hotlinetest.Epoch
 		s.Now = func() time.Time { return time.UnixMilli(int64(at)) }
-		_, err := s.connection().SendSubmission(t.Context(), &desk.SubmitRequest{Statement: d.Text(at, "XA", "words").Raw})
+		_, err := s.Connection().SendSubmission(t.Context(), &desk.SubmitRequest{Statement: d.Text(at, "XA", "words").Raw})
 		if (err == nil) != (want == "") || err != nil && fault.Explain(err).Code != string(want) {
 			t.Errorf("at %d: %v, want the code %q", at, err, want)
 		}
@@ -276,7 +277,7 @@ func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
 // alert is its only statement, and waits for an acknowledgement.
 func wantAnswersLikeANode(t *testing.T, s *Session, alert *hotline.Statement) {
 	t.Helper()
-	ctx, c := t.Context(), s.connection()
+	ctx, c := t.Context(), s.Connection()
 	if v, err := c.StatusWithAttention(ctx); err != nil || len(v.Attention.Items) != 1 || len(v.Rows.Rows) != 1 {
 		t.Errorf("status: %+v, %v", v, err)
 	}

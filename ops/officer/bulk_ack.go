@@ -10,10 +10,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/agenda"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -90,7 +91,7 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 // PrepareCaseAck is like PrepareBulkAck for the statements of one case, from any party. They keep
 // the order of the conversation.
 func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNote *hotline.Note) (*BulkAck, error) {
-	v, err := (&agenda.Reader{Log: s.query.Log}).StatusWithAllDuties(ctx)
+	v, err := (&cases.Reader{Log: s.query.Log}).StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +187,7 @@ func (s *Composer) readUnacknowledgedStatement(ctx context.Context, d *desk.Duty
 	if st == nil {
 		return nil, err
 	}
-	if err != nil || body == nil || st.Carried() != nil && view.FactsOf(body) == nil || s.Verify(st) != nil {
+	if err != nil || body == nil || st.Carried() != nil && history.FactsOf(body) == nil || s.Verify(st) != nil {
 		return nil, nil
 	}
 	m, err := s.Acknowledge(v, st, ackNote)
@@ -235,7 +236,7 @@ func (c *contentGroup) contentKey() string {
 	if r := c.item.Retracted; r != nil {
 		key = append(key, hotline.MustMarshal(r.Reason)...)
 	}
-	if body, ok := c.body.(*view.CarriedBody); ok {
+	if body, ok := c.body.(*history.CarriedBody); ok {
 		carried, bare := withoutPerCopyFields(c.statement.Carried().Header), *body
 		bare.Raw = nil
 		return string(slices.Concat(key, hotline.MustMarshal(&carried), hotline.MustMarshal(&bare)))
@@ -281,7 +282,7 @@ func (b bulkSteps) review(ctx context.Context, a *Act, p *view.Formatter) (*Sign
 	keyOf := func(x *ack) alike {
 		m := x.message
 		key := alike{from: m.To[0], urgency: hotline.Urgency{Status: m.Status, Precedence: m.Precedence}}
-		if view.TextOf(m.Body) != "" {
+		if history.TextOf(m.Body) != "" {
 			key.label, key.in = m.TLP, *cmp.Or(m.Case, new(hotline.CaseID))
 		}
 		return key
@@ -298,7 +299,7 @@ func (b bulkSteps) review(ctx context.Context, a *Act, p *view.Formatter) (*Sign
 		}
 		each = append(each, r)
 	}
-	return review.Concat(&c.identity, each), nil
+	return review.Concat(&c.Profile, each), nil
 }
 
 // waiting returns the acknowledgements that are not sent yet.
@@ -315,7 +316,7 @@ func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Con
 		return err
 	}
 
-	composer, signer := a.session.Composer(), a.session.Signer().sign
+	composer, signer := a.session.Composer(), a.session.Signer()
 	composer.sealer.Heads = map[hotline.Party]*hotline.PeerHead{}
 	for _, p := range b.senders { // fetched once: a status is costly during a flood
 		head, err := signer.Conn.NewestPeerHead(ctx, []hotline.Party{p})
@@ -329,9 +330,9 @@ func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Con
 		if err != nil {
 			return err
 		}
-		signed, err := signer.Sign(u, given)
+		signed, err := signer.signParts(u, given)
 		if err == nil {
-			_, err = signer.SendAll(ctx, signed, "")
+			_, err = signer.sendAll(ctx, signed, "")
 		}
 		return err
 	}
@@ -355,7 +356,7 @@ func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Con
 
 // DescribeBulkAck returns, in the language of p, the texts that an officer reads before
 // acknowledging all statements of a review at once.
-func (s *Profile) DescribeBulkAck(p view.Formatter, r *BulkAck) *view.ReviewText {
+func (s *Session) DescribeBulkAck(p view.Formatter, r *BulkAck) *view.ReviewText {
 	p.Compact = false
 	count, from := strconv.Itoa(r.statementCount()), p.List(hotline.Strings(r.senders))
 	text := &view.ReviewText{

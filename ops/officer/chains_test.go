@@ -34,7 +34,7 @@ func TestValuesStayTheirOwners(t *testing.T) {
 	w, done := newParties(t), map[string]int{}
 	for seed := *firstChain; seed < *firstChain+chains && !t.Failed(); seed++ {
 		w.forget()
-		c := &chain{parties: w, dice: rand.New(rand.NewPCG(seed, 0)), story: fmt.Sprint("-chains.first ", seed),
+		c := &valueChain{parties: w, dice: rand.New(rand.NewPCG(seed, 0)), story: fmt.Sprint("-chains.first ", seed),
 			origins: map[hotline.CaseID]hotline.CaseID{}, done: done}
 		for acts := 0; acts < 6 && !t.Failed(); {
 			if c.act() {
@@ -55,7 +55,7 @@ func TestValuesStayTheirOwners(t *testing.T) {
 // warning, unless we have retracted the inquiry too.
 func TestCopierCannotUnblockOurValue(t *testing.T) {
 	t.Parallel()
-	c := &chain{parties: newParties(t)}
+	c := &valueChain{parties: newParties(t)}
 	const source = "203.0.113.100"
 	xa, xb, text := c.desks["XA"], c.desks["XB"], []string{"Words."}
 	c.must(c.sendForm(xa, hotline.KindInquiry, "", form.Answers{"to": {"XB"}, "question": text, "request": {"stop"},
@@ -100,9 +100,9 @@ func TestForwardedTargetStaysTheVictims(t *testing.T) {
 	}
 }
 
-// chain is one game. Each value occurs once in it, so that the test knows its owner without the
+// valueChain is one game. Each value occurs once in it, so that the test knows its owner without the
 // code that it judges.
-type chain struct {
+type valueChain struct {
 	*parties
 	dice    *rand.Rand
 	story   string
@@ -127,23 +127,23 @@ func (v *value) in(x loggedStatement) bool {
 	return x.holds(v.text)
 }
 
-func pick[T any](c *chain, list ...T) T { return list[c.dice.IntN(len(list))] }
+func pick[T any](c *valueChain, list ...T) T { return list[c.dice.IntN(len(list))] }
 
-func (c *chain) fail(format string, args ...any) {
+func (c *valueChain) fail(format string, args ...any) {
 	c.Helper()
 	c.Errorf("%s, in %s", fmt.Sprintf(format, args...), c.story)
 }
 
 // newValue returns a value that the officer of a party types. Its number has three digits, so that
 // no address begins with another.
-func (c *chain) newValue(owner hotline.Party, format string, blocks bool) string {
+func (c *valueChain) newValue(owner hotline.Party, format string, blocks bool) string {
 	text := fmt.Sprintf(format, 100+len(c.values))
 	c.values = append(c.values, &value{text: text, owner: owner, blocks: blocks, known: map[hotline.Party]bool{owner: true}})
 	return text
 }
 
 // evidence returns what a party has seen of an attack, in the spellings that officers use.
-func (c *chain) evidence(by, origin, victim hotline.Party) form.Answers {
+func (c *valueChain) evidence(by, origin, victim hotline.Party) form.Answers {
 	a := form.Answers{"tlp": {pick(c, "RED", "RED", "AMBER+STRICT", "AMBER")}}
 	for range 1 + c.dice.IntN(2) {
 		a["observation"] = append(a["observation"], fmt.Sprintf("2026-01-01 00:10:07 TCP %s:4444 -> %s:443",
@@ -164,7 +164,7 @@ func (c *chain) evidence(by, origin, victim hotline.Party) form.Answers {
 }
 
 // statement picks one that was sent and stands, and returns it with one of its addressees.
-func (c *chain) statement(kinds ...hotline.Kind) (x loggedStatement, to hotline.Party, ok bool) {
+func (c *valueChain) statement(kinds ...hotline.Kind) (x loggedStatement, to hotline.Party, ok bool) {
 	list := slices.DeleteFunc(slices.Clone(c.sent), func(x loggedStatement) bool {
 		return !slices.Contains(kinds, x.Header.Kind) || c.retracted(x)
 	})
@@ -175,12 +175,12 @@ func (c *chain) statement(kinds ...hotline.Kind) (x loggedStatement, to hotline.
 	return x, pick(c, x.Header.To...), true
 }
 
-func (c *chain) retracted(x loggedStatement) bool {
+func (c *valueChain) retracted(x loggedStatement) bool {
 	return slices.ContainsFunc(c.sent, func(y loggedStatement) bool { return y.Header.Kind == hotline.KindRetract && *y.Header.Re == x.ID })
 }
 
 // act plays a random act, and reports whether the story so far allowed it.
-func (c *chain) act() bool {
+func (c *valueChain) act() bool {
 	before, values := len(c.sent), len(c.values)
 	name, by, origin, err := c.play()
 	if name == "" {
@@ -206,7 +206,7 @@ func (c *chain) act() bool {
 	return true
 }
 
-func (c *chain) play() (name string, by hotline.Party, origin *hotline.CaseID, err error) {
+func (c *valueChain) play() (name string, by hotline.Party, origin *hotline.CaseID, err error) {
 	n := c.dice.IntN(11)
 	if len(c.values) == 0 {
 		n %= 2
@@ -253,7 +253,7 @@ func (c *chain) play() (name string, by hotline.Party, origin *hotline.CaseID, e
 }
 
 // open begins a case with a warning or an inquiry.
-func (c *chain) open(by, to hotline.Party, warns bool) error {
+func (c *valueChain) open(by, to hotline.Party, warns bool) error {
 	if warns {
 		a := c.evidence(by, by, to)
 		a["to"], a["text"] = []string{string(to)}, []string{"Words."}
@@ -268,7 +268,7 @@ func (c *chain) open(by, to hotline.Party, warns bool) error {
 }
 
 // follow notes who has which value after a statement, and fails if it went to a third.
-func (c *chain) follow(x loggedStatement) {
+func (c *valueChain) follow(x loggedStatement) {
 	h := &x.Header
 	q, asks := x.body.(*hotline.Inquiry)
 	readers := slices.Concat(h.To, h.Notify)
@@ -294,7 +294,7 @@ func (c *chain) follow(x loggedStatement) {
 }
 
 // export judges each party's exports of each case.
-func (c *chain) export() {
+func (c *valueChain) export() {
 	for _, p := range othersThan() {
 		seen := map[hotline.CaseID]bool{}
 		for _, v := range c.desks[p].log {
@@ -306,7 +306,7 @@ func (c *chain) export() {
 	}
 }
 
-func (c *chain) exportCase(p hotline.Party, in hotline.CaseID) {
+func (c *valueChain) exportCase(p hotline.Party, in hotline.CaseID) {
 	log := slices.DeleteFunc(slices.Clone(c.sent), func(x loggedStatement) bool {
 		h := &x.Header
 		return x.InCase() == nil || h.From != p && !slices.Contains(h.To, p) || len(h.To) == 0 ||
@@ -339,7 +339,7 @@ func (c *chain) exportCase(p hotline.Party, in hotline.CaseID) {
 
 // disputes reports whether a victim has said that the traffic continues, and can have meant v. Once
 // the owner has taken a source back and still names others, that word is about the others.
-func (c *chain) disputes(log []loggedStatement, victim hotline.Party, v *value) bool {
+func (c *valueChain) disputes(log []loggedStatement, victim hotline.Party, v *value) bool {
 	takenBackAt, namesOthers := -1, false
 	for i, x := range log {
 		switch h := &x.Header; {
@@ -361,7 +361,7 @@ func (c *chain) disputes(log []loggedStatement, victim hotline.Party, v *value) 
 }
 
 // blocked returns the values that the exports of a case tell a sensor to look for.
-func (c *chain) blocked(p hotline.Party, in hotline.CaseID) (values string) {
+func (c *valueChain) blocked(p hotline.Party, in hotline.CaseID) (values string) {
 	type attributes []struct {
 		Value string
 		IDS   bool `json:"to_ids"`

@@ -20,31 +20,30 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/settle"
-	"example.org/hotline/ops/officer/sign"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Composer turns an officer's answers into unsigned statements. It has no key.
 type Composer struct {
-	Profile
+	profile.Profile
 	session *Session
 	query   query.Gatherer
-	sealer  sign.Sealer
+	sealer  Sealer
 }
 
 // Composer returns the part that drafts statements.
 func (s *Session) Composer() *Composer {
 	log := s.Log()
-	return &Composer{*s.Profile(), s, query.Gatherer{Log: log, Record: s.Record}, sign.Sealer{Log: log}}
+	return &Composer{*s.Profile(), s, query.Gatherer{Log: log, Record: s.Record}, Sealer{Log: log}}
 }
 
 // compose gives the pure step the present time and its randomness.
 func (s *Composer) compose(from history.Material) *compose.Composer {
-	c := &compose.Composer{Profile: profile.Frozen(s.identity), From: from, Warn: s.query.Warn}
+	c := &compose.Composer{Profile: profile.Frozen(s.Profile), From: from, Warn: s.query.Warn}
 	_, _ = rand.Read(c.Salt[:]) // never fails
 	return c
 }
@@ -146,7 +145,7 @@ func (s *Composer) checkMayAskAbout(ctx context.Context, h *hotline.Hit, a form.
 		return fault.Say(hotline.CodeDuplicate, "hotline withdraw "+id+" takes the question back", "asked-already", "id", id)
 	}
 	if from := h.SeenFrom(); len(from) > 1 && a.Text(schema.To) == "" {
-		return fault.SayWrong(schema.To, "claimed", "parties", view.JoinParties(from))
+		return fault.SayWrong(schema.To, "claimed", "parties", prose.JoinParties(from))
 	}
 	return nil
 }
@@ -190,7 +189,7 @@ func (s *Composer) check(ctx context.Context, m *compose.Message) (*review.Check
 	if err := s.survey(ctx, m, nil); err != nil {
 		return nil, err
 	}
-	var drafts []view.Draft
+	var drafts []history.Draft
 	if form.IsFollowUp(m.Kind) && m.Case != nil {
 		drafts, _ = s.query.Drafts(ctx) // only for a caution: the release checks the list
 	}
@@ -203,7 +202,7 @@ func (s *Composer) check(ctx context.Context, m *compose.Message) (*review.Check
 
 // survey is the second query, for the check. What it fetches depends on the addresses that the
 // finished message names, and stays with the message. d is its draft, or nil.
-func (s *Composer) survey(ctx context.Context, m *compose.Message, d *view.Draft) error {
+func (s *Composer) survey(ctx context.Context, m *compose.Message, d *history.Draft) error {
 	if compose.KnownOf(m) == nil {
 		c, err := s.query.CaseOf(ctx, m.Case, m.Hit)
 		if err != nil {
@@ -213,7 +212,7 @@ func (s *Composer) survey(ctx context.Context, m *compose.Message, d *view.Draft
 	}
 	known, bodies := compose.KnownOf(m), compose.Bodies(m)
 	if d != nil {
-		known.Written, known.Logged = draft.WrittenAt(d), draft.LoggedRows(d)
+		known.Written, known.Logged = draft.WrittenAt(d), draft.LoggedRowsOfDraft(d)
 	} else {
 		known.Logged = compose.LoggedRows(m)
 	}
@@ -223,7 +222,7 @@ func (s *Composer) survey(ctx context.Context, m *compose.Message, d *view.Draft
 
 	// A flood's list is our own log, and has a check of its own.
 	e, isEvidence := m.Body.(*hotline.Evidence)
-	hasFile := isEvidence && e.File != nil && (m.File != "" || d != nil && e.File.Sealed != nil && !draft.IsList(d))
+	hasFile := isEvidence && e.File != nil && (m.File != "" || d != nil && e.File.Sealed != nil && !draft.IsDraftedList(d))
 	if hasFile && known.Attached == nil {
 		known.Attached = s.query.ReadAttachment(ctx, e.File, m.File)
 	}
@@ -246,7 +245,7 @@ func (s *Composer) survey(ctx context.Context, m *compose.Message, d *view.Draft
 // checkDraft is check for the officer who releases a draft, whose message is m. For a draft that is
 // out of date it returns an error, and a Check that says so. It also reports whether the draft is
 // one that a correction can overtake.
-func (s *Composer) checkDraft(ctx context.Context, m *compose.Message, d *view.Draft) (found *review.Check, ordered bool, err error) {
+func (s *Composer) checkDraft(ctx context.Context, m *compose.Message, d *history.Draft) (found *review.Check, ordered bool, err error) {
 	h := &d.Statement.Header
 	if !compose.NeedsCheck(m) {
 		return nil, false, nil
@@ -254,7 +253,7 @@ func (s *Composer) checkDraft(ctx context.Context, m *compose.Message, d *view.D
 	if err := s.survey(ctx, m, d); err != nil {
 		return nil, false, err
 	}
-	var drafts []view.Draft
+	var drafts []history.Draft
 	from := history.Material{Case: compose.KnownOf(m).Case}
 	if ordered = h.Case != nil && from.Case.MayOutdate(h.Kind, m.To); ordered {
 		drafts, err = s.query.Drafts(ctx)
@@ -272,7 +271,7 @@ func (s *Composer) checkDraft(ctx context.Context, m *compose.Message, d *view.D
 // Seal builds the unsigned statement for a message, and encrypts its body to our party, the
 // addressees and the parties to notify. If an earlier attempt was interrupted, the result addresses
 // only the parties that it did not reach. Every statement passes its check here.
-func (s *Composer) Seal(ctx context.Context, m *compose.Message) (*sign.Unsigned, error) {
+func (s *Composer) Seal(ctx context.Context, m *compose.Message) (*Unsigned, error) {
 	found, err := s.check(ctx, m)
 	if err != nil {
 		return nil, err
@@ -360,7 +359,7 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a form.Answers,
 	ask func(question string, choices []form.Choice) (string, error)) error {
 	for i := range a[schema.Observation] {
-		d := settle.Dialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a),
+		d := settle.PasteDialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a),
 			Memory: reading.Memory(s.Settings.Home), Ask: ask}
 		if err := d.Settle(&a[schema.Observation][i]); err != nil {
 			return err

@@ -21,9 +21,9 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -111,7 +111,7 @@ func (l *deskLog) log(t *testing.T, m *compose.Message) *hotline.Statement {
 	if err != nil {
 		t.Fatal(err)
 	}
-	signed, err := l.Signer().sign.Sign(u, Consent{Despite: review.Doubts})
+	signed, err := l.Signer().signParts(u, Consent{Despite: review.Doubts})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -191,8 +191,8 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 		automatic bool
 		want      string
 	}{
-		{now, true, "by about " + view.Clock(now+term) + ", our group sends this assessment to XB"},
-		{now - limit + 1000, true, "by about " + view.Clock(now+1000)},
+		{now, true, "by about " + prose.Clock(now+term) + ", our group sends this assessment to XB"},
+		{now - limit + 1000, true, "by about " + prose.Clock(now+1000)},
 		{now - limit, true, "as soon as you sign, our group sends this assessment to XB"},
 		{now, false, "No automatic warning sends this assessment. But XB can read"},
 	} {
@@ -206,9 +206,9 @@ func TestAssessmentNamesItsLaterReaders(t *testing.T) {
 
 // Promise: the sheet of an assessment that takes several statements names the parties of all.
 func TestWholeAssessmentNamesEveryParty(t *testing.T) {
-	u := &sign.Unsigned{Header: hotline.Header{Notify: toXB},
-		Further: []*sign.Unsigned{{Header: hotline.Header{Notify: []hotline.Party{"XC"}}}}}
-	if got := view.JoinParties(u.Whole().Header.Notify); got != "XB,XC" {
+	u := &Unsigned{Header: hotline.Header{Notify: toXB},
+		Further: []*Unsigned{{Header: hotline.Header{Notify: []hotline.Party{"XC"}}}}}
+	if got := prose.JoinParties(u.Whole().Header.Notify); got != "XB,XC" {
 		t.Errorf("the sheet names %s", got)
 	}
 }
@@ -222,7 +222,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 	question := l.add(l.xb.By(l.xb.Header(hotline.KindQuestion, at, hotlinetest.To("XA")),
 		&hotline.Question{Matter: 1, Text: "Shall we?", Options: []string{"Yes", "No"}, Closes: at + 1,
 			Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
-	past, soon, later := view.Clock(at), view.Clock(l.Time()+60_000), view.Clock(l.Time()+120_000)
+	past, soon, later := prose.Clock(at), prose.Clock(l.Time()+60_000), prose.Clock(l.Time()+120_000)
 	// The first value makes a valid statement. The second one differs from it and from the default.
 	values := map[string][2]string{"to": {"XB", "XC"}, "notify": {"XB", "XC"}, "concerned": {"XB", "XC"},
 		"status": {"", "TEST"}, "precedence": {"", "FLASH"}, "tlp": {"", "RED"}, "seat": {"", "technical"},
@@ -230,7 +230,7 @@ func TestEveryAnswerArrivesOrIsRefused(t *testing.T) {
 		"network": {"", "192.0.2.0/24"}, "share": {"1/2", "2/3"}, "choice": {"1", "2"}, "language": {"", "fr"},
 		"attached": {"", "desk_test.go"}, "named": {"", "desk_test.go"}, "detected": {"", past},
 		"began": {"", past}, "ended": {"", past}, "record": {"", past}, "begins": {past, soon},
-		"until": {later, view.Clock(l.Time() + 180_000)}, "closes": {soon, later}, "wanted": {"", soon},
+		"until": {later, prose.Clock(l.Time() + 180_000)}, "closes": {soon, later}, "wanted": {"", soon},
 		"nature": {"attack", "accident"}, "category": {"other", "cybercrime"}, "relation": {"origin", "transit"},
 		"proposed": {"", soon}, "verdict": {"notifiable", "below-threshold"}}
 	for i := range form.Forms {
@@ -286,7 +286,7 @@ func TestFactsNeedAState(t *testing.T) {
 		t.Errorf("without a state: %v", err)
 	}
 	given["state"] = []string{"ended"}
-	got := view.FactsOf(l.fill(t, hotline.KindInformation, "", given).Body)
+	got := history.FactsOf(l.fill(t, hotline.KindInformation, "", given).Body)
 	if got.State != ended || !slices.Equal(got.Indicators, given["indicator"]) {
 		t.Errorf("%+v", got)
 	}
@@ -297,7 +297,7 @@ func TestFactsNeedAState(t *testing.T) {
 func TestReportsAssumeNothing(t *testing.T) {
 	l := newDeskLog(t)
 	_, alert := l.warnXB(hotlinetest.Epoch)
-	about, past := alert.ID.String(), []string{view.Clock(hotlinetest.Epoch)}
+	about, past := alert.ID.String(), []string{prose.Clock(hotlinetest.Epoch)}
 	with := func(a form.Answers) form.Answers {
 		a["text"], a["releaser"] = []string{"News."}, []string{"XA-R1"}
 		return a
@@ -317,14 +317,14 @@ func TestReportsAssumeNothing(t *testing.T) {
 		t.Errorf("the form proposes %v, needed: %v", q.Usual, q.Must)
 	}
 	for want, a := range map[uint8]form.Answers{ongoing: {"state": {"ongoing"}}, ended: {"ended": past}} {
-		if got := view.FactsOf(l.fill(t, hotline.KindFinal, about, with(a)).Body).State; got != want {
+		if got := history.FactsOf(l.fill(t, hotline.KindFinal, about, with(a)).Body).State; got != want {
 			t.Errorf("%v: state %d", a, got)
 		}
 	}
 	l.log(t, l.fill(t, hotline.KindSupplement, about, with(form.Answers{"actor": {"non-state"}})))
 	progress := l.log(t, l.fill(t, hotline.KindProgress, about, with(form.Answers{"state": {"contained"}})))
 	for _, named := range []*hotline.Statement{alert, progress} {
-		got := view.FactsOf(l.fill(t, hotline.KindFinal, named.ID.String(), with(form.Answers{})).Body)
+		got := history.FactsOf(l.fill(t, hotline.KindFinal, named.ID.String(), with(form.Answers{})).Body)
 		if got.State != 2 || got.Actor != 2 {
 			t.Errorf("final report about the %s: %+v", named.Header.Kind, got)
 		}
@@ -340,7 +340,7 @@ func TestAnswersToOtherPartiesAssumeNothing(t *testing.T) {
 	alert := l.add(l.xb.Alert(at, l.xb.Detection(at), []hotline.Party{"XA"}, label(hotline.TLPClear)))
 	m := l.fill(t, hotline.KindEvidence, alert.ID.String(),
 		form.Answers{"text": {"Not ours."}, "obtained": {"sensors"}, "state": {"ended"}, "releaser": {"XA-R1"}})
-	if got := view.FactsOf(m.Body); got.Nature != 3 || m.TLP != hotline.TLPAmber {
+	if got := history.FactsOf(m.Body); got.Nature != 3 || m.TLP != hotline.TLPAmber {
 		t.Errorf("%s, %+v", m.TLP, got)
 	}
 	h := l.xb.Header(hotline.KindInquiry, at, hotlinetest.To("XA"), hotlinetest.Status(hotline.Exercise), label(hotline.TLPRed))
@@ -364,7 +364,7 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 		form.Answers{"to": {"XB"}, "question": {"Yours?"}, "network": plan.HostPrefixes(h.From), "releaser": {"XA-R1"}})
 	proposed := form.Answers{}
 	guide.AddHitDefaults(proposed, &h)
-	for _, text := range []string{view.TextOf(m.Body), proposed.Text("note")} {
+	for _, text := range []string{history.TextOf(m.Body), proposed.Text("note")} {
 		if !strings.Contains(text, "it holds 16 of 20") {
 			t.Errorf("%q", text)
 		}

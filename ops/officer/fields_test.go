@@ -66,8 +66,8 @@ func checkCodedField(t *testing.T, f *form.Form, name string, inFacts bool) {
 		}
 		return q
 	}
-	if q := question(nil); !slices.Equal(words(q), row.Codes) {
-		t.Errorf("the form offers %q", words(q))
+	if q := question(nil); !slices.Equal(offeredWords(q), row.Codes) {
+		t.Errorf("the form offers %q", offeredWords(q))
 	}
 
 	given := form.Answers{}
@@ -102,7 +102,7 @@ func checkCodedField(t *testing.T, f *form.Form, name string, inFacts bool) {
 	if again, err := form.BodyFromAnswers(f, form.Answers{"body": {string(text)}}, nil); err != nil || !reflect.DeepEqual(again, body) {
 		t.Errorf("--body reads %s as %+v: %v", text, again, err)
 	}
-	if view.IncidentFactsOf(body) != nil && !v.Numeric {
+	if history.IncidentFactsOf(body) != nil && !v.Numeric {
 		st := &hotline.Statement{Header: hotline.Header{Kind: f.Kind, From: "XA", Issued: hotlinetest.Epoch,
 			Status: hotline.Actual, TLP: hotline.TLPAmber}}
 		for format, label := range map[string]string{indicators.STIX: `"%s:%s"`, indicators.MISP: `"hotline:%s=\"%s\""`} {

@@ -43,8 +43,8 @@ func guided(t *testing.T, post string, k hotline.Kind, given form.Answers) (*Ses
 	return s, list
 }
 
-// words returns the answers that a question offers.
-func words(q guide.Question) (list []string) {
+// offeredWords returns the answers that a question offers.
+func offeredWords(q guide.Question) (list []string) {
 	for _, c := range q.Choices {
 		list = append(list, c.Answer)
 	}
@@ -88,17 +88,17 @@ func TestOfferedAnswersAreAccepted(t *testing.T) {
 // the officer may not.
 func TestAnswersNarrowOtherChoices(t *testing.T) {
 	_, q := guided(t, "O1", hotline.KindAssessment, form.Answers{"nature": {"accident"}})
-	if got := words(q["actor"]); !slices.Equal(got, []string{"not-assessed"}) {
+	if got := offeredWords(q["actor"]); !slices.Equal(got, []string{"not-assessed"}) {
 		t.Errorf("an accident has an actor: %v", got)
 	}
-	if got := words(q["category"]); slices.Contains(got, "cybercrime") {
+	if got := offeredWords(q["category"]); slices.Contains(got, "cybercrime") {
 		t.Errorf("an accident is a crime: %v", got)
 	}
-	if got := words(q["verdict"]); len(got) != 2 || !q["notify"].Must {
+	if got := offeredWords(q["verdict"]); len(got) != 2 || !q["notify"].Must {
 		t.Errorf("verdicts %v, notify %+v", got, q["notify"])
 	}
 	_, q = guided(t, "O1", hotline.KindAssessment, form.Answers{"answer": {"yes", "no", "yes"}})
-	if got := words(q["verdict"]); !slices.Equal(got, []string{"notifiable"}) {
+	if got := offeredWords(q["verdict"]); !slices.Equal(got, []string{"notifiable"}) {
 		t.Errorf("two answers of yes leave %v", got)
 	}
 	_, q = guided(t, "O1", hotline.KindAssessment, form.Answers{"verdict": {"below-threshold"}})
@@ -114,7 +114,7 @@ func TestGuideNamesReleasers(t *testing.T) {
 	if !q["releaser"].Must || len(q["releaser"].Choices) == 0 {
 		t.Fatalf("%+v", q["releaser"])
 	}
-	for _, name := range words(q["releaser"]) {
+	for _, name := range offeredWords(q["releaser"]) {
 		if o := s.Directory().OfficerByName(name); name == s.Self.Name || !o.Has(hotline.Releaser) {
 			t.Errorf("%s may not release an alert", name)
 		}

@@ -50,17 +50,17 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 	}
 	typed := unlock.SecretCache{}
 	defer typed.EraseAll()
-	for _, home := range homes {
-		one, in := o, unlock.ConfiguredHardwareToken(home)
+	for _, dir := range homes {
+		one, in := o, unlock.ConfiguredHardwareToken(dir)
 		if in != (token.Address{}) && len(homes) > 1 {
-			one.Ask = unlock.NamingPrompt(home, o.Ask)
+			one.Ask = unlock.NamingPrompt(dir, o.Ask)
 		}
-		one.Home, one.Ask = home, typed.CachingPrompt(in, one.Ask)
+		one.Home, one.Ask = dir, typed.CachingPrompt(in, one.Ask)
 		if in != (token.Address{}) && o.Passphrase != "" && o.Passphrase != "prompt" &&
 			slices.ContainsFunc(homes, func(other string) bool { return unlock.ConfiguredHardwareToken(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
-				o.Warn(fault.Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, profile.SettingsFile),
+				o.Warn(fault.Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(dir, profile.SettingsFile),
 					"--passphrase is not tried on the token %q, since it may belong to another key", in.Token))
 			}
 		}
@@ -69,11 +69,11 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 			if errors.Is(err, token.ErrPIN) {
 				typed.EraseAll() // one typo must not use up two of the token's attempts
 			}
-			failed = append(failed, &Closed{filepath.Base(home), err})
+			failed = append(failed, &Closed{filepath.Base(dir), err})
 			continue
 		}
-		if s.Settings.Name == "" && home != o.Home {
-			s.Settings.Name = instrument.OfFolder(home)
+		if s.Settings.Name == "" && dir != o.Home {
+			s.Settings.Name = instrument.OfFolder(dir)
 		}
 		open = append(open, s)
 	}

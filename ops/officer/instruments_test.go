@@ -13,12 +13,12 @@ import (
 // TestEachConventionHasAHome: an officer's home directory holds the settings of one convention, and
 // directories with those of others.
 func TestEachConventionHasAHome(t *testing.T) {
-	home := t.TempDir()
-	if got, err := Homes(home); err != nil || !slices.Equal(got, []string{home}) {
+	homeDir := t.TempDir()
+	if got, err := Homes(homeDir); err != nil || !slices.Equal(got, []string{homeDir}) {
 		t.Errorf("without settings: %v, %v", got, err)
 	}
-	want := []string{filepath.Join(home, "Nuclear safety"), filepath.Join(home, "cyber")}
-	for _, dir := range append(want, filepath.Join(home, "documents")) {
+	want := []string{filepath.Join(homeDir, "Nuclear safety"), filepath.Join(homeDir, "cyber")}
+	for _, dir := range append(want, filepath.Join(homeDir, "documents")) {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -28,7 +28,7 @@ func TestEachConventionHasAHome(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got, err := Homes(home); err != nil || !slices.Equal(got, want) {
+	if got, err := Homes(homeDir); err != nil || !slices.Equal(got, want) {
 		t.Errorf("%v, %v", got, err)
 	}
 	if got := instrument.OfFolder(want[0]); got != "nuclear-safety" {

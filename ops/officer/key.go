@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/kept"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/unlock"
-	"example.org/hotline/ops/officer/view"
 )
 
 // CheckPassphrase refuses a passphrase or PIN that does not open the officer's key. If the sitting
@@ -24,10 +24,10 @@ func (s *Session) CheckPassphrase(pass []byte) error { return unlock.Again(s.Key
 func (s *Session) LimitToSitting() { unlock.LimitToSitting(s.Key, s.Settings) }
 
 // LockMark tells a desk that [Lock] has run.
-type LockMark = agent.Mark
+type LockMark = agent.LockMark
 
 // NewLockMark returns the mark of the session's home directory.
-func (s *Session) NewLockMark() *LockMark { return agent.NewMark(s.Settings.Home) }
+func (s *Session) NewLockMark() *LockMark { return agent.NewLockMark(s.Settings.Home) }
 
 // explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.
 // The node itself tells such a key nothing.
@@ -53,9 +53,9 @@ func whyKeyUnusable(o *hotline.Officer, now hotline.Time) string {
 	case o.Revoked != 0:
 		return "is revoked"
 	case now >= o.Until:
-		return "ended at " + view.Clock(o.Until)
+		return "ended at " + prose.Clock(o.Until)
 	case now < o.From:
-		return "is not valid before " + view.Clock(o.From)
+		return "is not valid before " + prose.Clock(o.From)
 	}
 	return ""
 }

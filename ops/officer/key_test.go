@@ -36,12 +36,12 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 		t.Run(fmt.Sprint(c.tokens, c.flag), func(t *testing.T) {
 			_, _, homes := offline(t, 0)
 			slices.Sort(homes)
-			for i, home := range homes {
+			for i, dir := range homes {
 				key := ""
 				if c.tokens[i] != "" { // the PIN is asked for before the missing module is noticed
 					key = "pkcs11:token=" + c.tokens[i] + ";object=key?module-path=none.so"
 				}
-				path := filepath.Join(home, profile.SettingsFile)
+				path := filepath.Join(dir, profile.SettingsFile)
 				text, err := os.ReadFile(path)
 				if err != nil {
 					t.Fatal(err)

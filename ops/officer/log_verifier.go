@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // LogVerifier checks what a node says about our party's log against the officer's documents. It
@@ -38,7 +38,7 @@ func (v LogVerifier) VerifyProof(id string, p *desk.ProofView) (*VerifiedLog, er
 	if err != nil {
 		return nil, fault.BadAnswer("%w", err)
 	}
-	if !view.HasID(st, id) || proof.Index != p.Index {
+	if !history.HasID(st, id) || proof.Index != p.Index {
 		return nil, fault.BadAnswer("it is of %s at entry %d", st.ID, proof.Index)
 	}
 	log := &VerifiedLog{Note: proof.Checkpoint, Cosigned: proof.Checkpoint}

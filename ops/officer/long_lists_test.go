@@ -36,7 +36,7 @@ func TestLongListIsRefusedCheaply(t *testing.T) {
 			}
 			a[test.field] = append(a[test.field], item)
 		}
-		greedy.Within(t, test.field, func() {
+		greedy.AllocatesWithin(t, test.field, func() {
 			in, err := form.Parse(form.Of(test.kind), "", a, s.Convention(), s.Time())
 			if err == nil {
 				_, err = s.Composer().compose(history.Material{Case: history.OfHit("XA", nil)}).Compose(in)

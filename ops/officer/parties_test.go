@@ -14,10 +14,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/sign"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	_ "example.org/hotline/testnet/quick"
 )
@@ -154,8 +153,8 @@ func (w *parties) warn(d *partyDesk, about string, given form.Answers) error {
 }
 
 // sign has a statement signed and released, and logs it with its author and its addressees.
-func (w *parties) sign(d *partyDesk, u *sign.Unsigned) error {
-	signed, err := d.Signer().sign.Sign(u, Consent{Despite: review.Doubts})
+func (w *parties) sign(d *partyDesk, u *Unsigned) error {
+	signed, err := d.Signer().signParts(u, Consent{Despite: review.Doubts})
 	w.now += 1000
 	for i, raw := range signed {
 		if len(u.Header.Authors) > 1 {
@@ -176,7 +175,7 @@ func (w *parties) sign(d *partyDesk, u *sign.Unsigned) error {
 			}
 			to.log = append(to.log, &desk.ShowView{Item: it, Raw: raw, Blind: blind[:], Body: body})
 		}
-		w.sent = append(w.sent, loggedStatement{st, append([]*sign.Unsigned{u}, u.Further...)[i].Body})
+		w.sent = append(w.sent, loggedStatement{st, append([]*Unsigned{u}, u.Further...)[i].Body})
 	}
 	return err
 }
@@ -228,7 +227,7 @@ func (x loggedStatement) facts() (list []*hotline.Facts) {
 		}
 	}
 	for _, b := range bodies {
-		if f := view.IncidentFactsOf(b); f != nil {
+		if f := history.IncidentFactsOf(b); f != nil {
 			list = append(list, f)
 		}
 	}

@@ -64,7 +64,7 @@ func TestRetractionOvertakesTheOpeningOfItsCase(t *testing.T) {
 	l.take(at+2000, "", l.xb.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
 	l.take(at+3000, "", notice)
 
-	c, err := l.Reader().Case(t.Context(), new(Cases), *notice.InCase(), 0)
+	c, err := l.Reader().Case(t.Context(), new(cases.Index), *notice.InCase(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/search"
 	"example.org/hotline/ops/officer/view"
 )
@@ -43,7 +44,7 @@ type Query struct{ terms search.Query }
 
 // ParseQuery reads what an officer typed: addresses, networks, words, quoted phrases, states,
 // dates, tickets and ids, in any order. Coded facts match by their words in the language of b.
-func (s *Profile) ParseQuery(b *codebook.Book, text string) (Query, error) {
+func (s *Session) ParseQuery(b *codebook.Book, text string) (Query, error) {
 	names := map[hotline.Party]string{}
 	for _, p := range s.Documents.Parties() {
 		names[p] = (&view.Formatter{Book: b}).PartyName(p)
@@ -97,7 +98,7 @@ func (x *Searcher) isIndexingDone() bool { return x.index.Before == 0 || x.full 
 // updateIndex drops the index if the group's keys or log have changed, and adds the newest
 // statements.
 func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
-	key, err := s.connection().FetchSearchCacheKey(ctx)
+	key, err := s.Connection().FetchSearchCacheKey(ctx)
 	if err != nil {
 		return err
 	}
@@ -120,7 +121,7 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 	var newer []search.Record
 	for before, more := uint64(0), true; more; more = before != 0 {
 		var page []search.Record
-		if page, before, err = x.readPage(ctx, s.connection(), top.Index, before); err != nil {
+		if page, before, err = x.readPage(ctx, s.Connection(), top.Index, before); err != nil {
 			return err
 		}
 		newer = append(newer, page...)
@@ -138,7 +139,7 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 // indexPrecedingBatch indexes the page below the indexed part of the log, or the newest page if
 // nothing is indexed yet.
 func (x *Searcher) indexPrecedingBatch(ctx context.Context, s *Session) error {
-	page, before, err := x.readPage(ctx, s.connection(), 0, x.index.Before)
+	page, before, err := x.readPage(ctx, s.Connection(), 0, x.index.Before)
 	if err != nil {
 		return err
 	}
@@ -184,7 +185,7 @@ func (x *Searcher) readPage(ctx context.Context, c *group.Connection, from, befo
 		if err != nil {
 			return nil, 0, fault.BadAnswer("%w", err)
 		}
-		body, err := view.OpenBody(st, item.Body, item.Blind)
+		body, err := history.OpenBody(st, item.Body, item.Blind)
 		if err != nil || st.SealedPart() != nil && item.Body == nil {
 			body = nil
 		}

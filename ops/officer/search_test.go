@@ -59,7 +59,7 @@ func TestSearchCacheFollowsTheGroup(t *testing.T) {
 		at++
 		l.add(l.xb.Text(at, "XA", "A secret."))
 	}
-	query, err := l.Profile().ParseQuery(english, "secret")
+	query, err := l.ParseQuery(english, "secret")
 	if err != nil {
 		t.Fatal(err)
 	}

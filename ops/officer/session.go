@@ -181,8 +181,8 @@ func (s *Session) Renewed(ctx context.Context) (*Session, error) {
 
 // Load reads the settings and the documents in an officer's home directory. It needs neither key
 // nor network.
-func Load(home string) (*profile.Settings, *ceremony.Documents, error) {
-	settings, err := profile.LoadSettings(home)
+func Load(homeDir string) (*profile.Settings, *ceremony.Documents, error) {
+	settings, err := profile.LoadSettings(homeDir)
 	if err != nil {
 		return nil, nil, err
 	}

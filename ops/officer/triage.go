@@ -19,7 +19,7 @@ import (
 // FilterHits returns the hits that match every word of a query. A word is an address or a network
 // at either end, a port, a direction, or a part of a rule, protocol, sensor, reporter or party.
 func FilterHits(hits []hotline.Hit, query string) []hotline.Hit {
-	words := strings.Fields(strings.ToLower(strings.ReplaceAll(defang.Undo(query), ",", " ")))
+	words := strings.Fields(strings.ToLower(strings.ReplaceAll(defang.Refang(query), ",", " ")))
 	return slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return !hitMatches(&h, word) })
 	})
@@ -64,5 +64,5 @@ func GroupHits(hits []hotline.Hit) [][]hotline.Hit {
 	sorted := slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
 		return cmp.Or(rank(&a)-rank(&b), cmp.Compare(b.Last, a.Last))
 	})
-	return seq.Group(sorted, func(h hotline.Hit) groupKey { return groupKey{h.Direction, hitrules.Text(&h)} })
+	return seq.Group(sorted, func(h hotline.Hit) groupKey { return groupKey{h.Direction, hitrules.RulesOfHit(&h)} })
 }

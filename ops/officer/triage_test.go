@@ -41,7 +41,7 @@ func TestDefangedAddressIsReadEverywhere(t *testing.T) {
 
 // Promise: a name that was retracted is taken out of a text, however it is defanged there.
 func TestRetractedNameIsMarkedInEverySpelling(t *testing.T) {
-	retracted := plan.Values{"bad.example", "me@mail.example", "https://x.example/a"}
+	retracted := plan.TypedValues{"bad.example", "me@mail.example", "https://x.example/a"}
 	want := retracted.Mark("See bad.example now.", 100)
 	for _, typed := range []string{"bad[.]example", "bad [dot] example", `bad\.example`, "me(at)mail.example",
 		"hxxps[://]x.example/a", "hxtps://x.example[/]a"} {

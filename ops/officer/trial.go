@@ -34,14 +34,14 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 			"%s has no nodes, and so no line", to)
 	}
 	for {
-		v, err := s.log.Conn.Status(ctx)
+		v, err := s.Conn.Status(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if slices.ContainsFunc(v.Peers, func(p desk.PeerView) bool { return p.Party == to && p.Link == desk.LinkUp }) {
 			break
 		}
-		if !sleep.For(ctx, trialPause) {
+		if !sleep.Sleep(ctx, trialPause) {
 			return nil, fault.Refuse(fault.CodeUnreachable,
 				"hotline line shows why each path fails: check its nodes, both firewalls, and the proxy if you use one",
 				"the line to %s is down, and no test was sent", to)
@@ -60,7 +60,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 	}
 	t := &Trial{Party: to, ID: sent.Statement.ID}
 	for {
-		v, _, err := s.log.Conn.Find(ctx, t.ID.String())
+		v, _, err := s.Conn.Find(ctx, t.ID.String())
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +73,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		// The pause inflates the measured time, so keep it a small fraction of the time so far.
 		// Waiting for an event would be less exact: a follower emits it only after the leader's
 		// next heartbeat.
-		if !sleep.For(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
+		if !sleep.Sleep(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
 			return nil, fault.Refuse(fault.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}

@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -201,8 +200,8 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *form.Form, a form
 	if err != nil {
 		return err
 	}
-	for _, part := range append([]*sign.Unsigned{u}, u.Further...) {
-		st, err := sign.Planned(part)
+	for _, part := range append([]*Unsigned{u}, u.Further...) {
+		st, err := Planned(part)
 		if err != nil {
 			return err
 		}
@@ -218,7 +217,7 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *form.Form, a form
 		}
 		w.from.Hit, w.from.Subject = nil, w.from.Case.Entries[0]
 	} else if m.Verdict == hotline.Notifiable {
-		w.Due, w.Automatic = profile.AlertDeadline(w.profile, m.Precedence, w.from.Subject.Time), s.SendsAutomaticAlerts()
+		w.Due, w.Automatic = w.profile.AlertDeadline(m.Precedence, w.from.Subject.Time), s.SendsAutomaticAlerts()
 	}
 	return nil
 }
@@ -323,7 +322,7 @@ func (w *Warning) checkUnchanged(ctx context.Context) error {
 }
 
 func (w *Warning) signPart(ctx context.Context, p *Part, given Consent) (err error) {
-	signer := w.session.Signer().sign
+	signer := w.session.Signer()
 	if err := p.sign(signer, given); err != nil {
 		return err
 	}
@@ -338,15 +337,15 @@ func (w *Warning) signPart(ctx context.Context, p *Part, given Consent) (err err
 			return err
 		}
 	}
-	p.Sent, err = signer.SendAll(ctx, p.signed, hitKey)
+	p.Sent, err = signer.sendAll(ctx, p.signed, hitKey)
 	return err
 }
 
 // GroupTrafficByVictim splits observations by the parties' lists of networks. sourceHit is the hit
 // that they come from, or nil: the targets of an adopted inquiry are the asker's.
-func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.Traffic,
+func (s *Session) GroupTrafficByVictim(ctx context.Context, observations hotline.Traffic,
 	sourceHit *hotline.Hit) (*guide.Victims, error) {
-	c, err := s.log.ReadAddressOwners(ctx)
+	c, err := s.Log().ReadAddressOwners(ctx)
 	if err != nil {
 		return nil, err
 	}

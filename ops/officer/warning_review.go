@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -168,7 +169,7 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 			elsewhere = append(elsewhere, target)
 			continue
 		}
-		parties := view.JoinParties(x.Claimants)
+		parties := prose.JoinParties(x.Claimants)
 		claimed[parties] = append(claimed[parties], x.Row)
 	}
 	for _, c := range w.from.Owners.ClaimsElsewhere(elsewhere...) {

@@ -70,7 +70,7 @@ func TestWorkIsLimited(t *testing.T) {
 			var r Report
 			var err error
 			territory := mustPrefixes(t, "198.51.100.0/24")
-			greedy.Within(t, source+" "+c.name, func() { r, err = Read(source, bytes.NewReader(c.file), territory, Options{}) })
+			greedy.AllocatesWithin(t, source+" "+c.name, func() { r, err = Read(source, bytes.NewReader(c.file), territory, Options{}) })
 			if got := fmt.Sprint(err, r.Problems); !strings.Contains(got, c.want) {
 				t.Errorf("%s %s: %.200s, want %q", source, c.name, got, c.want)
 			}
@@ -85,7 +85,7 @@ func TestLongLineOfNetworksIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	greedy.Within(t, "line", func() { _, err = ReadNetworksOf(name, "XB") })
+	greedy.AllocatesWithin(t, "line", func() { _, err = ReadNetworksOf(name, "XB") })
 	if !strings.Contains(fmt.Sprint(err), "line 1: longer than 65536 bytes") {
 		t.Errorf("got %.200v", err)
 	}

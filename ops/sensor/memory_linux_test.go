@@ -109,7 +109,7 @@ func (c largeReport) check(t testing.TB) (peak int, used time.Duration) {
 	out, err := cmd.CombinedOutput()
 	var kiB int
 	_, _ = fmt.Sscan(string(out), &kiB)
-	most := int64(greedy.MaxBytes)
+	most := int64(greedy.MaxAllocated)
 	if size, _ := f.Seek(0, io.SeekCurrent); strings.HasPrefix(c.name, "most ") {
 		most = max(most, 16*size)
 	}

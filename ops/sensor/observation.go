@@ -83,7 +83,7 @@ var noteTexts = []struct {
 	{noteUndated, "the report gives no time at all: this is the day on which it was read"},
 	{noteShifted, "the exporter's times were wrong by 2^32 ms: they are corrected by the times of the collector"},
 	{noteBlocked, "the sensor reports that it blocked at least one of these packets"},
-	{noteSignatures, hitrules.Unlisted},
+	{noteSignatures, hitrules.UnlistedRules},
 	{noteInexact, "totals are lower bounds: more addresses or ports took part"},
 }
 

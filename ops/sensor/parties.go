@@ -37,7 +37,7 @@ const (
 // countries could not replace the lists: it names one country for each address, although two
 // parties may claim the same network.
 type Parties struct {
-	table   networks.Table
+	table   networks.Networks
 	counts  map[hotline.Party]int
 	skipped []string
 }

@@ -19,7 +19,7 @@ const MaxPrefixes = 100_000
 // declaration alone decides that a hit left the territory; no table of countries is consulted. A
 // set is immutable and safe for concurrent use.
 type Prefixes struct {
-	table  networks.Table
+	table  networks.Networks
 	digest string
 }
 

@@ -198,7 +198,7 @@ func (t *tableReader) cellAddress(names ...string) (netip.Addr, error) {
 	if text == "" {
 		return netip.Addr{}, nil
 	}
-	return parseAddress(names[0], defang.Undo(text))
+	return parseAddress(names[0], defang.Refang(text))
 }
 
 // readTime sets the time from a cell that a spreadsheet may have reformatted. fallback is the zone

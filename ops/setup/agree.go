@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/terms"
 )
@@ -129,7 +129,7 @@ func (x *exchange) showDraft() error {
 func (x *exchange) showChanges() {
 	if a := ceremony.UnverifiedAmendment(x.docs.Conventions, &x.draft.Convention, x.draft.SigningKeys()); a != nil {
 		for _, change := range a.Changes(codebook.Open(codebook.English)) {
-			x.People.Tell("    %s", view.OneLine(change))
+			x.People.Tell("    %s", prose.OneLine(change))
 		}
 	}
 }
@@ -193,7 +193,7 @@ type asideTeller interface{ TellAside(text string) }
 // showTerms sums up the draft that the root key is about to sign.
 func (x *exchange) showTerms() {
 	var text string
-	for _, line := range terms.Summary(codebook.Open(codebook.English), &x.draft.Convention) {
+	for _, line := range terms.SummaryOfTerms(codebook.Open(codebook.English), &x.draft.Convention) {
 		text += "\n    " + hotline.Printable(line)
 	}
 	if p, ok := x.People.(asideTeller); ok && !x.asksBriefly() {

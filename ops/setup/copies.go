@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // differingCopy is a file of a node or an officer that differs from the party's file from which
@@ -149,7 +149,7 @@ func (h *handout) replaceChannels(path string) error {
 
 // editTOML rewrites a file with all its keys, but with head as its only comment.
 func editTOML(path, head string, edit func(table)) error {
-	text, err := ceremony.ReadFile(path, maxCopied)
+	text, err := chain.ReadFile(path, maxCopied)
 	if err != nil {
 		return err
 	}

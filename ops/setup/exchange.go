@@ -67,7 +67,7 @@ func (x *exchange) load() error {
 func (x *exchange) draftPath() string { return x.pathInFolder(PublicDir, DraftFile) }
 
 func loadDraft(path string) (*ceremony.ConventionDraft, error) {
-	text, err := ceremony.ReadFile(path, ceremony.MaxDraft)
+	text, err := chain.ReadFile(path, ceremony.MaxDraft)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
@@ -166,9 +167,9 @@ func (x *exchange) checkConventionFlags(v *hotline.Convention) error {
 func (h *handout) checkEnvelopeAddressFlags(addressByParty map[string]string) error {
 	for party, address := range addressByParty {
 		for _, o := range h.directoryFile.Officers {
-			home := h.pathInFolder(roleNameFromPath(o.Key))
-			if settings, _, err := officer.Load(home); err != nil || !equalOrBothNone(address, settings.SendTo[party]) {
-				return optionConflictError("--send-to "+party, filepath.Join(home, profile.SettingsFile),
+			homeDir := h.pathInFolder(roleNameFromPath(o.Key))
+			if settings, _, err := officer.Load(homeDir); err != nil || !equalOrBothNone(address, settings.SendTo[party]) {
+				return optionConflictError("--send-to "+party, filepath.Join(homeDir, profile.SettingsFile),
 					"write the address under [send_to] in that file of each officer")
 			}
 		}
@@ -272,8 +273,8 @@ func hasPagingSetting(cfg *config.Config, configDir, key, value string) bool {
 		return language != "" && strings.HasPrefix(strings.ToLower(value), language)
 	}
 	sameFile := func(stored string) bool {
-		given, errGiven := ceremony.ReadFile(strings.TrimPrefix(value, "file:"), maxCopied)
-		held, err := ceremony.ReadFile(strict.Path(configDir, strings.TrimPrefix(stored, "file:")), maxCopied)
+		given, errGiven := chain.ReadFile(strings.TrimPrefix(value, "file:"), maxCopied)
+		held, err := chain.ReadFile(strict.Path(configDir, strings.TrimPrefix(stored, "file:")), maxCopied)
 		return equalOrBothNone(value, stored) || errGiven == nil && err == nil && bytes.Equal(given, held)
 	}
 	if stored, ok := map[string]string{"heartbeat.url": cfg.Heartbeat.URL, "heartbeat.ca": cfg.Heartbeat.CA}[key]; ok {

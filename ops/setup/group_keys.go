@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -45,7 +46,7 @@ func (f *folder) readGroupPassphrase(path string) ([]byte, error) {
 			"exFAT. If there are any, copy the folder to an encrypted disk, and run hotline key rotate.", f.Dir)
 		f.warnedOfStick = true
 	}
-	data, err := ceremony.ReadFile(path, keys.MaxFile)
+	data, err := chain.ReadFile(path, keys.MaxFile)
 	if err != nil {
 		return nil, err
 	}

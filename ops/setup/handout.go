@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/profile"
@@ -151,7 +152,7 @@ func (h *handout) writeNodeFolder(publicKeyPath string) error {
 
 // readNodeConfig returns a node's configuration, with its paths as written, and its text.
 func readNodeConfig(path string) (*config.Config, []byte, error) {
-	text, err := ceremony.ReadFile(path, maxCopied)
+	text, err := chain.ReadFile(path, maxCopied)
 	if err != nil {
 		return nil, nil, err
 	}

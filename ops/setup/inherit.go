@@ -17,6 +17,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
@@ -294,7 +295,7 @@ func copyTree(from, to string) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
-		data, err := ceremony.ReadFile(file, maxCopied)
+		data, err := chain.ReadFile(file, maxCopied)
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/instrument"
@@ -23,7 +24,7 @@ const instrumentFile = "instrument.txt"
 
 func (f *folder) loadInstrument() error {
 	path := f.pathInFolder(instrumentFile)
-	text, err := ceremony.ReadFile(path, maxCopied)
+	text, err := chain.ReadFile(path, maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

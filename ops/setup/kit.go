@@ -224,7 +224,7 @@ func copyChosen(from, to string, chosen func(fs.DirEntry) bool, write func(path 
 			err = copyChosen(source, target, isFinal, write)
 		case info.Mode().IsRegular():
 			var text []byte
-			if text, err = ceremony.ReadFile(source, maxCopied); err == nil {
+			if text, err = chain.ReadFile(source, maxCopied); err == nil {
 				err = write(target, text)
 			}
 		}
@@ -236,7 +236,7 @@ func copyChosen(from, to string, chosen func(fs.DirEntry) bool, write func(path 
 }
 
 func replaceIfChanged(path string, text []byte) error {
-	if old, err := ceremony.ReadFile(path, maxCopied); err == nil && bytes.Equal(old, text) {
+	if old, err := chain.ReadFile(path, maxCopied); err == nil && bytes.Equal(old, text) {
 		return nil
 	}
 	return keys.Replace(path, text, 0o600)

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -31,7 +32,7 @@ type kitSettings struct {
 
 func loadKitSettings(kit string) *kitSettings {
 	k := &kitSettings{kit: kit, copied: map[string]string{}}
-	text, _ := ceremony.ReadFile(filepath.Join(kit, copiedFile), maxCopied) // without it, all files are kept
+	text, _ := chain.ReadFile(filepath.Join(kit, copiedFile), maxCopied) // without it, all files are kept
 	for line := range strings.Lines(string(text)) {
 		if digest, name, ok := strings.Cut(strings.TrimRight(line, "\r\n"), "  "); ok {
 			k.copied[name] = digest
@@ -50,7 +51,7 @@ func (k *kitSettings) write(path string, text []byte) error {
 		return err
 	}
 	name = filepath.ToSlash(name)
-	switch old, err := ceremony.ReadFile(path, maxCopied); {
+	switch old, err := chain.ReadFile(path, maxCopied); {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil, !bytes.Equal(old, text) && digestOf(old) != k.copied[name]:
 		k.kept = append(k.kept, name)
@@ -65,7 +66,7 @@ func (k *kitSettings) write(path string, text []byte) error {
 }
 
 func followsDirectory(path string) bool {
-	return filepath.Ext(path) == ceremony.PublicExt || filepath.Ext(path) == ceremony.DocumentExt
+	return filepath.Ext(path) == ceremony.PublicExt || filepath.Ext(path) == chain.Ext
 }
 
 func digestOf(text []byte) string { return fmt.Sprintf("%x", sha256.Sum256(text)) }
@@ -78,8 +79,8 @@ func (k *kitSettings) filesOfPeople(partyDir, node string) (names []string) {
 		if e.IsDir() || followsDirectory(e.Name()) || e.Name() == kitMark || packed.IsLitter(e.Name()) {
 			continue
 		}
-		text, err := ceremony.ReadFile(filepath.Join(k.kit, node, e.Name()), maxCopied)
-		other, _ := ceremony.ReadFile(filepath.Join(partyDir, node, e.Name()), maxCopied)
+		text, err := chain.ReadFile(filepath.Join(k.kit, node, e.Name()), maxCopied)
+		other, _ := chain.ReadFile(filepath.Join(partyDir, node, e.Name()), maxCopied)
 		isCopy := digestOf(text) == k.copied[node+"/"+e.Name()] || bytes.Equal(text, other)
 		if err != nil || !isCopy {
 			names = append(names, e.Name())

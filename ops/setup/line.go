@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/announce"
 	"example.org/hotline/ops/officer/fault"
 )
 
@@ -28,7 +27,7 @@ func (l *launch) testLines(ctx context.Context, r *Result) error {
 			"hotline --home HOME inbox")
 		return nil
 	}
-	lines := announce.Lines(l.docs, l.party)
+	lines := officer.LinesToTest(l.docs, l.party)
 	if missing := strings.Join(l.partiesWithoutDirectory(), ", "); missing != "" {
 		l.People.Tell("    No signed directory of %s is here yet, so no line to them is tested.", missing)
 		if len(lines) == 0 {
@@ -82,12 +81,12 @@ func (l *launch) testLines(ctx context.Context, r *Result) error {
 
 // partiesWithoutDirectory returns the other members whose signed directory has not arrived.
 func (l *launch) partiesWithoutDirectory() []string {
-	return memberCodes(announce.Awaited(l.docs, l.party))
+	return memberCodes(officer.AwaitedParties(l.docs, l.party))
 }
 
 func (l *launch) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {
-	l.People.Tell("    waiting for %s, %v at most", p, announce.LineTimeout)
-	t, err := announce.TestLine(ctx, s, p)
+	l.People.Tell("    waiting for %s, %v at most", p, officer.LineTimeout)
+	t, err := officer.TestLine(ctx, s, p)
 	if err != nil {
 		return err
 	}

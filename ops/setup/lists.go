@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/announce"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/sensor"
 )
@@ -125,7 +125,7 @@ func (l *launch) sendListsFrom(ctx context.Context, home string) error {
 		return err
 	}
 	defer s.Close()
-	lists, err := announce.Lists{Contacts: points, Networks: networks}.Unsent(ctx, s)
+	lists, err := officer.OwnLists{Contacts: points, Networks: networks}.Unsent(ctx, s)
 	if err != nil {
 		return err
 	}

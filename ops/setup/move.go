@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/ipscope"
 	"example.org/hotline/ops/input/strict"
@@ -164,7 +165,7 @@ func (j *nodeJobs) moveListeners(dir, node string, to netip.AddrPort) error {
 	if here, err := exists(path); !here || err != nil {
 		return err
 	}
-	text, err := ceremony.ReadFile(path, maxCopied)
+	text, err := chain.ReadFile(path, maxCopied)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -70,7 +71,7 @@ func (n *notes) drafterOf(version uint64) hotline.Party {
 func (f *folder) loadNotes() error {
 	path := f.pathInFolder(notesFile)
 	f.notes = notes{Served: map[string]string{}}
-	text, err := ceremony.ReadFile(path, maxCopied)
+	text, err := chain.ReadFile(path, maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {

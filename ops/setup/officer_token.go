@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/profile"
@@ -23,7 +24,7 @@ import (
 // readTokenAddress returns the address that WritePKCS11URI has put beside a public file, or "".
 func readTokenAddress(publicKeyPath string) (string, error) {
 	path := strings.TrimSuffix(publicKeyPath, ceremony.PublicExt) + tokenExt
-	address, err := ceremony.ReadFile(path, keys.MaxFile)
+	address, err := chain.ReadFile(path, keys.MaxFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
@@ -83,7 +84,7 @@ func (j *officerJobs) updateKeyLocation(sourceDir, name string, isSameKey bool) 
 // token. address is "" for a file. It edits single lines, to keep what people have written.
 func (j *officerJobs) updateKeySetting(name, address string) error {
 	path := j.pathInFolder(name, profile.SettingsFile)
-	text, err := ceremony.ReadFile(path, maxCopied)
+	text, err := chain.ReadFile(path, maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // writeOfficerHome makes them
 	} else if err != nil {

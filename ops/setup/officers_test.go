@@ -233,8 +233,8 @@ func warningsOf(t *testing.T, dir string, do func(*Ceremony) (*Changed, error)) 
 func TestFolderFollowsTheKey(t *testing.T) {
 	quick.Omit(t, "runs setup or its jobs many times")
 	a, _ := setUp(t, false)
-	home := filepath.Join(a, "XA-O1")
-	path := filepath.Join(home, profile.SettingsFile)
+	homeDir := filepath.Join(a, "XA-O1")
+	path := filepath.Join(homeDir, profile.SettingsFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -268,21 +268,21 @@ func TestFolderFollowsTheKey(t *testing.T) {
 			err = WritePKCS11URI(filepath.Dir(given.Public), "XA-O1", step.address)
 		}
 		if err == nil && step.isAway {
-			err = os.RemoveAll(home)
+			err = os.RemoveAll(homeDir)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 		warnings := warningsOf(t, a, func(c *Ceremony) (*Changed, error) { return c.RenewOfficers(given) })
-		settings, _, err := officer.Load(home)
+		settings, _, err := officer.Load(homeDir)
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := cmp.Or(step.address, filepath.Join(home, "XA-O1.key"))
+		want := cmp.Or(step.address, filepath.Join(homeDir, "XA-O1.key"))
 		if settings.Key != want || len(warnings) != step.warnings {
 			t.Errorf("step %d: the folder names %s, want %s; warnings %q", n, settings.Key, want, warnings)
 		}
-		if kept, _ := os.ReadFile(filepath.Join(home, "XA-O1.token")); strings.TrimSpace(string(kept)) != step.address {
+		if kept, _ := os.ReadFile(filepath.Join(homeDir, "XA-O1.token")); strings.TrimSpace(string(kept)) != step.address {
 			t.Errorf("step %d: the folder keeps the address %q", n, kept)
 		}
 		if text, _ := os.ReadFile(path); !step.isAway && !strings.HasSuffix(string(text), remark) {

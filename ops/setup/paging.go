@@ -15,6 +15,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
@@ -84,7 +85,7 @@ func (p *paging) savePagingFlags() error {
 
 // readPagingFile returns the tables of pagingFile, or nil if there is no such file.
 func (p *paging) readPagingFile() (table, error) {
-	text, err := ceremony.ReadFile(p.pathInFolder(pagingFile), maxCopied)
+	text, err := chain.ReadFile(p.pathInFolder(pagingFile), maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -197,7 +198,7 @@ func parsePagingServiceNames(answer string) (channels []string, withHeartbeat bo
 			channels = append(channels, name)
 		}
 	}
-	if withHeartbeat && !slices.ContainsFunc(channels, func(name string) bool { return !request.IsChat(name) }) {
+	if withHeartbeat && !slices.ContainsFunc(channels, func(name string) bool { return !request.IsChatPreset(name) }) {
 		return nil, false, errors.New("a heartbeat is sent only while people can be woken: name a service that is no chat too")
 	}
 	return channels, withHeartbeat, nil
@@ -323,7 +324,7 @@ func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, ans
 	var value any = answer
 	switch {
 	case key == "url":
-		if _, err = request.New(channel.Preset, request.Template{URL: answer}); err == nil {
+		if _, err = request.NewPageRequest(channel.Preset, request.PageRequest{URL: answer}); err == nil {
 			// Validate the URL as that of an alertmanager channel: all kinds have the same URL
 			// rules, and that kind needs no other setting.
 			err = p.validate(table{"page": []table{{"name": channel.Name, "kind": "alertmanager", "url": answer}}})
@@ -359,7 +360,7 @@ func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, ans
 
 // copySecret plans to save the file that answer names in the party's folder, under this name.
 func (p *pagingPlan) copySecret(answer, name string) (err error) {
-	p.secrets[name], err = ceremony.ReadFile(strings.TrimPrefix(answer, "file:"), maxCopied)
+	p.secrets[name], err = chain.ReadFile(strings.TrimPrefix(answer, "file:"), maxCopied)
 	if err != nil || len(bytes.TrimSpace(p.secrets[name])) == 0 {
 		// The answer may be the secret itself, so the error does not quote it.
 		return errors.New("no such file can be read, or it is empty: save the value in a file, and name that")
@@ -473,7 +474,7 @@ func addressFormatHint(service string) string {
 	if service == "phone" {
 		return "a number as the exchange dials it, like 4711"
 	}
-	if t, err := request.New(service, request.Template{}); err == nil {
+	if t, err := request.NewPageRequest(service, request.PageRequest{}); err == nil {
 		return t.Address.Like
 	}
 	return "like duty@example.org"

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup/internal/parcel"
 )
@@ -143,7 +143,7 @@ func (x *exchange) sortDeepParcels(search *parcel.Search) {
 // warnOfSkipped says what a search has left out.
 func (x *exchange) warnOfSkipped(search *parcel.Search) {
 	for _, err := range search.Skipped {
-		x.People.Tell("    WARNING: skipped %s", view.OneLine(err.Error()))
+		x.People.Tell("    WARNING: skipped %s", prose.OneLine(err.Error()))
 	}
 	if search.MoreSkipped > 0 {
 		x.People.Tell("    WARNING: skipped %d more.", search.MoreSkipped)

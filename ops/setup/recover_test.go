@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
@@ -135,7 +136,7 @@ func TestUpdateKeepsWhatFollowsTheDirectoryInForce(t *testing.T) {
 	}
 	add := func(dir, name string) []byte {
 		r := doJob(t, dir, time.Now(), func(c *Ceremony) (*Changed, error) { return c.AddOfficer(name+"=liaison", "") })
-		raw, err := ceremony.ReadFile(r.File, hotline.MaxDocument)
+		raw, err := chain.ReadFile(r.File, hotline.MaxDocument)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -140,17 +140,17 @@ func TestOldNodeIsNotTakenForTheNew(t *testing.T) {
 // Promise: the settings of an officer whose key is in a token name the token.
 func TestSettingsNameTheToken(t *testing.T) {
 	a, _ := setUp(t, false)
-	home, address := filepath.Join(a, "XA-O1"), "pkcs11:token=card;object=XA-O1?module-path=/usr/lib/card.so"
+	homeDir, address := filepath.Join(a, "XA-O1"), "pkcs11:token=card;object=XA-O1?module-path=/usr/lib/card.so"
 	for _, name := range []string{"XA-O1.key", profile.SettingsFile} {
-		if err := os.Remove(filepath.Join(home, name)); err != nil {
+		if err := os.Remove(filepath.Join(homeDir, name)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := WritePKCS11URI(home, "XA-O1", address); err != nil {
+	if err := WritePKCS11URI(homeDir, "XA-O1", address); err != nil {
 		t.Fatal(err)
 	}
 	run(t, a, Answers{}, false)
-	if settings, _, err := officer.Load(home); err != nil || settings.Key != address {
+	if settings, _, err := officer.Load(homeDir); err != nil || settings.Key != address {
 		t.Errorf("%+v, %v", settings, err)
 	}
 }

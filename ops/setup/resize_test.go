@@ -217,7 +217,7 @@ func TestManyAddressesAreRefusedCheaply(t *testing.T) {
 	for i := range 20_000 {
 		addresses = append(addresses, fmt.Sprintf("10.0.%d.%d", i/256, i%256))
 	}
-	greedy.Within(t, "node add", func() {
+	greedy.AllocatesWithin(t, "node add", func() {
 		c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now}
 		_, err := c.AddNodes(Addition{Addresses: addresses})
 		if err == nil || fault.Explain(err).Code != string(hotline.CodeDocument) {

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
@@ -33,7 +34,7 @@ func (f *folder) refuseUsedKeys() error {
 		files, _ := fs.Glob(os.DirFS(f.Dir), pattern) // the pattern is valid
 		for _, file := range files {
 			path, settings := f.pathInFolder(file), table{}
-			text, err := ceremony.ReadFile(path, maxCopied)
+			text, err := chain.ReadFile(path, maxCopied)
 			if err == nil {
 				_, err = strict.Read(text, maxCopied, &settings)
 			}

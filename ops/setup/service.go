@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
@@ -184,7 +185,7 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 		if slices.Contains(own, name) || name == ConfigFile || packed.IsLitter(name) {
 			return nil
 		}
-		text, err := ceremony.ReadFile(path, maxCopied)
+		text, err := chain.ReadFile(path, maxCopied)
 		if err != nil {
 			return err
 		}
@@ -193,7 +194,7 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 	if err != nil {
 		return err
 	}
-	text, err := ceremony.ReadFile(filepath.Join(srcDir, ConfigFile), maxCopied)
+	text, err := chain.ReadFile(filepath.Join(srcDir, ConfigFile), maxCopied)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -79,7 +80,7 @@ func (k *keyMaker) backUpRootKey(rootKeyPath string, pass []byte) error {
 		return fmt.Errorf("--spare: %s is the root key itself: name a folder on another medium", spare)
 	}
 	if there, _ := exists(spare); !there {
-		file, err := ceremony.ReadFile(rootKeyPath, keys.MaxFile)
+		file, err := chain.ReadFile(rootKeyPath, keys.MaxFile)
 		if err != nil {
 			return fmt.Errorf("no spare copy can be made: %w; name the root key with --root-key", err)
 		}

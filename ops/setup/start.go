@@ -215,11 +215,11 @@ func (n *Node) sendTestPagesOnceJoined(ctx context.Context, cfg *config.Config, 
 	patience, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
 	for {
-		if there, _ := exists(filepath.Join(cfg.Data, datadir.Addresses)); there {
+		if there, _ := exists(filepath.Join(cfg.Data, datadir.AddressesFile)); there {
 			n.sendTestPages(ctx, cfg, dir)
 			return
 		}
-		if checkHealth(patience, cfg) != nil || !sleep.For(patience, 100*time.Millisecond) {
+		if checkHealth(patience, cfg) != nil || !sleep.Sleep(patience, 100*time.Millisecond) {
 			break
 		}
 	}
@@ -297,7 +297,7 @@ func (n *Node) awaitHealthy(ctx context.Context, cfg *config.Config, ended <-cha
 			return fmt.Errorf("hotlined ended: %w", why)
 		default:
 		}
-		if !sleep.For(ctx, 100*time.Millisecond) {
+		if !sleep.Sleep(ctx, 100*time.Millisecond) {
 			return err
 		}
 	}

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/testnet/tokentest"
 )
 
-func TestMain(m *testing.M) { os.Exit(tokentest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(tokentest.RunWithTokens(m)) }
 
 // tokenPeople know the PIN of every token.
 type tokenPeople struct{ fakePeople }
@@ -28,19 +28,19 @@ func (p *tokenPeople) Secret(label string, _ bool) ([]byte, error) {
 	if strings.Contains(label, "root key") {
 		p.t.Errorf("the PIN of a token is asked for as %q", label)
 	}
-	return []byte(tokentest.PIN), nil
+	return []byte(tokentest.TokenPIN), nil
 }
 
 // Promise: a root key in a token signs the convention and the directory, an officer's key in a
 // token is in the directory, and no file holds either private key. A ceremony without the token
 // names the token.
 func TestKeysInTokens(t *testing.T) {
-	module := tokentest.New(t)
+	module := tokentest.NewTokens(t)
 	dir := t.TempDir()
 	a, b := filepath.Join(dir, "XA"), filepath.Join(dir, "XB")
-	root := token.Address{Token: tokentest.Root, Object: "root", Module: module}.String()
-	place := token.Address{Token: tokentest.Officer, Object: "XA-O1", Module: module}.String()
-	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.PIN))
+	root := token.Address{Token: tokentest.RootToken, Object: "root", Module: module}.String()
+	place := token.Address{Token: tokentest.OfficerToken, Object: "XA-O1", Module: module}.String()
+	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.TokenPIN))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,8 +101,8 @@ ulong C_GetFunctionList(struct list **out) {
 // homeWithToken returns the folder of an officer whose key was renewed in a token.
 func homeWithToken(t *testing.T, module string) string {
 	dir := t.TempDir()
-	place := token.Address{Token: tokentest.Officer, Object: t.Name(), Module: module}.String()
-	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.PIN))
+	place := token.Address{Token: tokentest.OfficerToken, Object: t.Name(), Module: module}.String()
+	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.TokenPIN))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,18 +121,18 @@ func homeWithToken(t *testing.T, module string) string {
 // question. A locked desk then opens only for the PIN, even if the module takes a word instead.
 func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 	module := filepath.Join(t.TempDir(), "lax.so")
-	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+tokentest.PIN+`"`,
-		`-DMODULE="`+tokentest.New(t)+`"`, "-x", "c", "-", "-ldl")
+	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+tokentest.TokenPIN+`"`,
+		`-DMODULE="`+tokentest.NewTokens(t)+`"`, "-x", "c", "-", "-ldl")
 	cc.Stdin = strings.NewReader(laxModule)
 	if out, err := cc.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	s, err := officer.Open(t.Context(), officer.Options{Home: homeWithToken(t, module), Later: true,
 		Ask: func(label string) ([]byte, error) {
-			if !strings.Contains(label, tokentest.Officer) {
+			if !strings.Contains(label, tokentest.OfficerToken) {
 				t.Errorf("the question is %q", label)
 			}
-			return []byte(tokentest.PIN), nil
+			return []byte(tokentest.TokenPIN), nil
 		}})
 	if err != nil {
 		t.Fatal(err)
@@ -141,7 +141,7 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 	if err := s.CheckPassphrase([]byte("VERIFY_NONE")); err == nil {
 		t.Error("the word unlocks the desk")
 	}
-	if err := s.CheckPassphrase([]byte(tokentest.PIN)); err != nil {
+	if err := s.CheckPassphrase([]byte(tokentest.TokenPIN)); err != nil {
 		t.Errorf("the PIN: %v", err)
 	}
 }
@@ -149,9 +149,9 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 // Promise: hotline lock reaches a running command whose key is in a token. The command then signs
 // again only after the PIN.
 func TestTokensLockInARunningCommand(t *testing.T) {
-	home := homeWithToken(t, tokentest.New(t))
+	home := homeWithToken(t, tokentest.NewTokens(t))
 	watch, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
-		Ask:  func(string) ([]byte, error) { return []byte(tokentest.PIN), nil },
+		Ask:  func(string) ([]byte, error) { return []byte(tokentest.TokenPIN), nil },
 		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +171,7 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 		if err == nil || officer.Explain(err).Code != string(officer.CodeLocked) {
 			t.Fatalf("round %d: the locked key: %v", round, err)
 		}
-		if err := watch.CheckPassphrase([]byte(tokentest.PIN)); err != nil {
+		if err := watch.CheckPassphrase([]byte(tokentest.TokenPIN)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -179,14 +179,14 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 
 // Promise: a watch whose key is in a token follows the sitting, and a single command does not.
 func TestWatchWithATokenFollowsTheSitting(t *testing.T) {
-	home := homeWithToken(t, tokentest.New(t))
+	home := homeWithToken(t, tokentest.NewTokens(t))
 	settings := filepath.Join(home, officer.SettingsFile)
 	text, err := os.ReadFile(settings)
 	if err := errors.Join(err, os.WriteFile(settings, append([]byte("sitting = '0s'\n"), text...), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	s, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
-		Ask:  func(string) ([]byte, error) { return []byte(tokentest.PIN), nil },
+		Ask:  func(string) ([]byte, error) { return []byte(tokentest.TokenPIN), nil },
 		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
 	if err != nil {
 		t.Fatal(err)

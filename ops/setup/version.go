@@ -6,7 +6,8 @@ import (
 	"os"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/hotline/chain"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup/internal/parcel"
 )
@@ -30,7 +31,7 @@ func (f *folder) peerProgramPath(p hotline.Party) string {
 
 // peerProgram returns the program that another party's last parcel named.
 func (f *folder) peerProgram(p hotline.Party) (parcel.Program, error) {
-	text, err := ceremony.ReadFile(f.peerProgramPath(p), parcel.MaxProgramFile)
+	text, err := chain.ReadFile(f.peerProgramPath(p), parcel.MaxProgramFile)
 	if err != nil {
 		return parcel.Program{}, err
 	}
@@ -54,5 +55,5 @@ func (f *folder) printPeerProgram(p hotline.Party) {
 		f.People.Tell("    program of %s: not known; its own file says it, unless the program is older", p)
 		return
 	}
-	f.People.Tell("    program of %s: %s, %s", p, view.OneLine(v.Build.String()), hotline.FormatSuiteList(v.Suite))
+	f.People.Tell("    program of %s: %s, %s", p, prose.OneLine(v.Build.String()), hotline.FormatSuiteList(v.Suite))
 }

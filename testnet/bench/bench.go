@@ -335,7 +335,7 @@ func (b *runner) measureIdle(ctx context.Context, w *network.Network) error {
 		if err != nil {
 			return err
 		}
-		if !sleep.For(ctx, b.count.idle) {
+		if !sleep.Sleep(ctx, b.count.idle) {
 			return context.Cause(ctx)
 		}
 		after, err := resourceUsageByNode(w)

@@ -110,7 +110,7 @@ func timeSubmissions(ctx context.Context, o *network.Officer, count int) (float6
 			return 0, err
 		}
 		sum += time.Since(began)
-		sleep.For(ctx, 30*time.Millisecond) // so that the next one does not wait for this one's receipt
+		sleep.Sleep(ctx, 30*time.Millisecond) // so that the next one does not wait for this one's receipt
 	}
 	return ToMilliseconds(sum) / float64(count), nil
 }

@@ -79,7 +79,7 @@ func timeRuns(ctx context.Context, n int, rest time.Duration, f func() error) ([
 	list := make([]float64, 0, n)
 	for range n {
 		if rest > 0 {
-			sleep.For(ctx, rest)
+			sleep.Sleep(ctx, rest)
 		}
 		began := time.Now()
 		if err := f(); err != nil {

@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/nats"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/wan"
 )
@@ -38,7 +37,7 @@ type lineRun struct {
 	sites, natsSites *wan.Net
 	line             *wan.Line // between XA and XB
 	network          *network.Network
-	servers          *nats.Pair
+	servers          *natsPair
 	proxy            *exec.Cmd
 
 	up                       time.Duration
@@ -190,7 +189,7 @@ func (r *lineRun) startNATS(ctx context.Context) {
 	if _, r.natsErr = r.natsSites.Connect(0, 1, r.Profile); r.natsErr != nil {
 		return
 	}
-	r.servers, r.natsErr = nats.Start(ctx, r.natsSites, r.nodes, filepath.Join(r.dir, "nats"), r.startProcess)
+	r.servers, r.natsErr = startNATS(ctx, r.natsSites, r.nodes, filepath.Join(r.dir, "nats"), r.startProcess)
 }
 
 func (r *lineRun) close(context.Context) error {
@@ -217,7 +216,7 @@ func retryUntilNil(ctx context.Context, ask func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, lineWait)
 	defer cancel()
 	for err := ask(); err != nil; err = ask() {
-		if !sleep.For(ctx, 100*time.Millisecond) {
+		if !sleep.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("%w: %w", err, context.Cause(ctx))
 		}
 	}
@@ -271,7 +270,7 @@ func (r *lineRun) measure(ctx context.Context) error {
 // every phase.
 func (r *lineRun) pauseBetweenMessages(ctx context.Context) {
 	const shortest = 100 * time.Millisecond
-	sleep.For(ctx, shortest+r.TimeFor(r.frameSize)+rand.N(shortest+r.TimeFor(2*r.frameSize)))
+	sleep.Sleep(ctx, shortest+r.TimeFor(r.frameSize)+rand.N(shortest+r.TimeFor(2*r.frameSize)))
 }
 
 func (r *lineRun) measureNATS(ctx context.Context) {
@@ -285,7 +284,7 @@ func (r *lineRun) measureNATS(ctx context.Context) {
 		if r.nats = append(r.nats, ToMilliseconds(took)); err != nil {
 			r.nats, r.natsErr = nil, err
 		}
-		sleep.For(ctx, r.Delay) // matches the time that Hotline waits for its receipt
+		sleep.Sleep(ctx, r.Delay) // matches the time that Hotline waits for its receipt
 		r.pauseBetweenMessages(ctx)
 	}
 }

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"example.org/hotline/testnet/nats"
 	"example.org/hotline/testnet/netns"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/wan"
@@ -135,13 +134,13 @@ func (b *runner) measureLines(ctx context.Context) error {
 	if len(cases) == 0 {
 		return nil
 	}
-	if err := netns.Available(); err != nil {
+	if err := netns.NamespacesAvailable(); err != nil {
 		return err
 	}
 	if _, err := exec.LookPath("tinyproxy"); err != nil {
 		return fmt.Errorf("the section lines needs an HTTP proxy: %w; install tinyproxy", err)
 	}
-	version, natsErr := nats.Version(ctx)
+	version, natsErr := natsVersion(ctx)
 	natsNote := "lines: " + version + " has lines of its own with the same profile: a stream in files at each " +
 		"site, the second sourced from the first over a leaf node connection with TLS; messages as large as the statement"
 	if natsErr != nil {

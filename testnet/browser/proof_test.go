@@ -90,7 +90,7 @@ func proveWarningToSilentState(t *testing.T, witness *litewitness.Witness, dir s
 // in the page, which never calls it damaged.
 func TestAuditPageChecksAWarningToASilentState(t *testing.T) {
 	b := newAuditBed(t)
-	witness := litewitness.Start(t)
+	witness := litewitness.StartWitness(t)
 	id := proveWarningToSilentState(t, witness, filepath.Join(b.dir, "sent"))
 
 	args := []string{"inclusion", "sent/one.tlog-proof", "--entry", "sent/one.entry", "--documents", "sent/documents",

@@ -177,7 +177,7 @@ func (b *bed) holds(p *network.Party, id string) *network.Party {
 				b.Fatal(err)
 			}
 			return b.Party(st.Header.From)
-		} else if hotline.CodeOf(err) != hotline.CodeNotFound || !sleep.For(b.Context(), 100*time.Millisecond) {
+		} else if hotline.CodeOf(err) != hotline.CodeNotFound || !sleep.Sleep(b.Context(), 100*time.Millisecond) {
 			b.Fatalf("statement %s at %s: %v", id, p.Code, err)
 		}
 	}

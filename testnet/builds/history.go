@@ -28,8 +28,8 @@ func CheckCommit(commit string) error {
 	return nil
 }
 
-// OfCommit builds programs of a released version into outputDir.
-func OfCommit(ctx context.Context, outputDir, commit string, programs ...string) error {
+// BuildCommit builds programs of a released version into outputDir.
+func BuildCommit(ctx context.Context, outputDir, commit string, programs ...string) error {
 	root, err := ModuleDir(ctx)
 	if err != nil {
 		return err

@@ -23,9 +23,9 @@ type Edit = struct {
 	New string
 }
 
-// WithEdits builds programs with edits into dir. The sources stay unchanged: the build reads
+// BuildWithEdits builds programs with edits into dir. The sources stay unchanged: the build reads
 // the edited files through an overlay. It needs the go command and the sources of this module.
-func WithEdits(ctx context.Context, dir string, edits []Edit, programs ...string) error {
+func BuildWithEdits(ctx context.Context, dir string, edits []Edit, programs ...string) error {
 	root, err := ModuleDir(ctx)
 	if err != nil {
 		return err
@@ -50,9 +50,9 @@ func WithEdits(ctx context.Context, dir string, edits []Edit, programs ...string
 	return nil
 }
 
-// Programs builds programs from the unchanged sources into dir.
-func Programs(ctx context.Context, dir string, programs ...string) error {
-	return WithEdits(ctx, dir, nil, programs...)
+// BuildPrograms builds programs from the unchanged sources into dir.
+func BuildPrograms(ctx context.Context, dir string, programs ...string) error {
+	return BuildWithEdits(ctx, dir, nil, programs...)
 }
 
 // DependOnSources is for a test that has the go command read the sources below root. The cache of

@@ -287,7 +287,7 @@ func (s *session) deliverDuring(ctx context.Context, event func(context.Context)
 	during, end := context.WithCancel(ctx)
 	var sender sync.WaitGroup
 	sender.Go(func() {
-		for len(list) < maxDuring && open == nil && sleep.For(during, light.RetryPause) {
+		for len(list) < maxDuring && open == nil && sleep.Sleep(during, light.RetryPause) {
 			d := s.us.Tender(aService(s))
 			if r, err := s.us.Deliver(during, d); err == nil {
 				list = append(list, receipted{d, r})

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/light"
 )
@@ -114,7 +115,7 @@ func (s *session) signTogether(ctx context.Context, c hotline.Convention, before
 
 // copySignature takes nothing else from the file, so a peer cannot change the terms.
 func (s *session) copySignature(draft *ceremony.ConventionDraft, file string) error {
-	text, err := ceremony.ReadFile(file, ceremony.MaxDraft)
+	text, err := chain.ReadFile(file, ceremony.MaxDraft)
 	if err != nil {
 		return err
 	}
@@ -135,7 +136,7 @@ func (s *session) copySignature(draft *ceremony.ConventionDraft, file string) er
 }
 
 func (s *session) signedDirectory(ctx context.Context) error {
-	file := s.path("directory" + ceremony.DocumentExt)
+	file := s.path("directory" + chain.Ext)
 	if err := s.operator.do(ctx, askDirectory, s.path("documents", "convention-1.cbor"), s.Peer, file); err != nil {
 		return err
 	}
@@ -159,7 +160,7 @@ func (s *session) signedDirectory(ctx context.Context) error {
 
 // readDirectory verifies all but the proofs of possession, which have a check of their own.
 func (s *session) readDirectory(file string) (*hotline.SignedDirectory, error) {
-	raw, err := ceremony.ReadFile(file, hotline.MaxDocument)
+	raw, err := chain.ReadFile(file, hotline.MaxDocument)
 	if err != nil {
 		return nil, err
 	}

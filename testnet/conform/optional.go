@@ -16,9 +16,9 @@ import (
 
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/light"
 )
 
@@ -132,7 +132,7 @@ func (s *session) lists(ctx context.Context) error {
 	if err := s.operator.do(ctx, askLists, s.us.Code, file); err != nil {
 		return err
 	}
-	text, err := ceremony.ReadFile(file, maxLists)
+	text, err := chain.ReadFile(file, maxLists)
 	if err != nil {
 		return expected("the file of the lists", err)
 	}
@@ -200,7 +200,7 @@ func (s *session) file(ctx context.Context) error {
 	if err := s.operator.do(ctx, askFetch, st.ID, path); err != nil {
 		return err
 	}
-	saved, err := ceremony.ReadFile(path, 2*3*hotline.MaxPiece)
+	saved, err := chain.ReadFile(path, 2*3*hotline.MaxPiece)
 	if err == nil && !bytes.Equal(saved, content) {
 		err = fmt.Errorf("%d other bytes", len(saved))
 	}

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/light"
 )
 
@@ -143,7 +143,7 @@ const maxExportHead = 4 << 10
 
 // extends checks that the log in a full export has had each of these heads.
 func extends(dir string, heads []tlog.Checkpoint) error {
-	text, err := ceremony.ReadFile(filepath.Join(dir, export.FileHead), maxExportHead)
+	text, err := chain.ReadFile(filepath.Join(dir, export.FileHead), maxExportHead)
 	if err != nil {
 		return err
 	}

@@ -104,9 +104,9 @@ func SessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotli
 		wg.Wait()
 		_ = l.Close()
 	})
-	home := t.TempDir()
+	homeDir := t.TempDir()
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 1000) }
-	s := &officer.Session{Settings: &profile.Settings{Party: "XA", Officer: "XA-O1", Documents: home, Home: home},
+	s := &officer.Session{Settings: &profile.Settings{Party: "XA", Officer: "XA-O1", Documents: homeDir, Home: homeDir},
 		Documents: docs, Key: key, Client: client, Now: now}
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)

@@ -9,8 +9,8 @@ import (
 	"os/exec"
 )
 
-// Loop is an ext4 file system on a loop device, for injecting disk faults.
-type Loop struct {
+// LoopDisk is an ext4 file system on a loop device, for injecting disk faults.
+type LoopDisk struct {
 	file, Dir string
 	mounted   bool
 }
@@ -18,10 +18,10 @@ type Loop struct {
 // diskSize is the size of a disk in bytes. The file is sparse and takes only the written bytes.
 const diskSize = 2 << 30
 
-// NewLoop creates an empty disk image and mounts it. at is the mount point, which must not exist
+// NewLoopDisk creates an empty disk image and mounts it. at is the mount point, which must not exist
 // yet.
-func NewLoop(ctx context.Context, at string) (*Loop, error) {
-	d := &Loop{file: at + ".img", Dir: at}
+func NewLoopDisk(ctx context.Context, at string) (*LoopDisk, error) {
+	d := &LoopDisk{file: at + ".img", Dir: at}
 	if err := os.WriteFile(d.file, nil, 0o600); err != nil {
 		return nil, err
 	}
@@ -46,14 +46,14 @@ func runProgram(ctx context.Context, program string, args ...string) error {
 }
 
 // mount mounts the disk and replays its journal, as a machine does after a power cut.
-func (d *Loop) mount(ctx context.Context) error {
+func (d *LoopDisk) mount(ctx context.Context) error {
 	err := runProgram(ctx, "mount", "-o", "loop", d.file, d.Dir)
 	d.mounted = err == nil
 	return err
 }
 
 // Unmount unmounts the disk, if it is mounted.
-func (d *Loop) Unmount(ctx context.Context) error {
+func (d *LoopDisk) Unmount(ctx context.Context) error {
 	if !d.mounted {
 		return nil
 	}
@@ -63,7 +63,7 @@ func (d *Loop) Unmount(ctx context.Context) error {
 
 // RestorePower mounts what a power cut has left on the disk. It mounts a copy, because any mount
 // namespace created meanwhile keeps the dead file system alive, and mount would reuse that.
-func (d *Loop) RestorePower(ctx context.Context) error {
+func (d *LoopDisk) RestorePower(ctx context.Context) error {
 	if err := d.Unmount(ctx); err != nil {
 		return err
 	}
@@ -85,11 +85,11 @@ const (
 )
 
 // CutPower shuts the file system down without flushing even its journal, so unsynced data is lost.
-func (d *Loop) CutPower() error { return d.ioctl(ext4Shutdown, shutdownNoFlush) }
+func (d *LoopDisk) CutPower() error { return d.ioctl(ext4Shutdown, shutdownNoFlush) }
 
 // Stall blocks every write until resume.
-func (d *Loop) Stall() error  { return d.ioctl(freezeFilesystem, 0) }
-func (d *Loop) Resume() error { return d.ioctl(thawFilesystem, 0) }
+func (d *LoopDisk) Stall() error  { return d.ioctl(freezeFilesystem, 0) }
+func (d *LoopDisk) Resume() error { return d.ioctl(thawFilesystem, 0) }
 
 // Sync writes all that the disk's files hold.
-func (d *Loop) Sync(ctx context.Context) error { return runProgram(ctx, "sync", "-f", d.Dir) }
+func (d *LoopDisk) Sync(ctx context.Context) error { return runProgram(ctx, "sync", "-f", d.Dir) }

@@ -9,8 +9,8 @@ import (
 	"unsafe"
 )
 
-// CheckSupport returns an error if this machine cannot mount a loop device for a node.
-func CheckSupport() error {
+// CheckLoopSupport returns an error if this machine cannot mount a loop device for a node.
+func CheckLoopSupport() error {
 	if os.Geteuid() != 0 {
 		return errors.New("only root may mount a file as a disk")
 	}
@@ -25,7 +25,7 @@ func CheckSupport() error {
 	return nil
 }
 
-func (d *Loop) ioctl(request, argument uint32) error {
+func (d *LoopDisk) ioctl(request, argument uint32) error {
 	f, err := os.Open(d.Dir)
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func (d *Loop) ioctl(request, argument uint32) error {
 
 // Fill grows the named file until only the given percentage of the disk is free. With 0 it also
 // uses up the blocks reserved for root, which the nodes run as here.
-func (d *Loop) Fill(name string, percentFree uint64) error {
+func (d *LoopDisk) Fill(name string, percentFree uint64) error {
 	var stat syscall.Statfs_t
 	if err := syscall.Statfs(d.Dir, &stat); err != nil {
 		return err

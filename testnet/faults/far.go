@@ -113,7 +113,7 @@ func countElections(ctx context.Context, nodes ...*network.Node) (int, error) {
 	if before == 0 {
 		return 0, fmt.Errorf("the group works, but no node's log says %q", line)
 	}
-	sleep.For(ctx, farWatch)
+	sleep.Sleep(ctx, farWatch)
 	after, err := terms()
 	return after - before, err
 }

@@ -172,7 +172,7 @@ func (m *matrixRound) injectFault(ctx context.Context, s *step) (faultRemoved ch
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
 	faultRemoved = make(chan error, 1)
 	go func() { // The caller of injectFault waits for this goroutine.
-		sleep.For(ctx, lasts)
+		sleep.Sleep(ctx, lasts)
 		faultRemoved <- m.blow.end(m.victim, ctx)
 	}()
 	return faultRemoved, nil

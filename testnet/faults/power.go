@@ -18,7 +18,7 @@ import (
 // in turn: after an alert's receipt is committed, after its reception is committed, after its
 // acceptance, and a few milliseconds after its submission.
 func testPowerCut(ctx context.Context, x *Trial) error {
-	disks := map[*network.Party]*disk.Loop{}
+	disks := map[*network.Party]*disk.LoopDisk{}
 	for _, p := range x.Net.Parties {
 		d, err := x.putNodesOnDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
 		if err != nil {
@@ -34,7 +34,7 @@ func testPowerCut(ctx context.Context, x *Trial) error {
 }
 
 // cutPowerDuringAlert submits an alert and cuts a party's power at the given stage of its delivery.
-func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *disk.Loop, moment int) error {
+func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *disk.LoopDisk, moment int) error {
 	st, err := x.PrepareAlert(ctx, hotline.Flash)
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *di
 	defer end()
 	err = x.runDuringSubmit(ctx, st, func() error {
 		if moment == 3 {
-			sleep.For(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
+			sleep.Sleep(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
 		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), network.EventMatcher(on,
 			st.ID)); err != nil {
 			return err
@@ -68,7 +68,7 @@ func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *di
 }
 
 // powerCycle cuts the power of a party and restores it.
-func (x *Trial) powerCycle(ctx context.Context, p *network.Party, d *disk.Loop) error {
+func (x *Trial) powerCycle(ctx context.Context, p *network.Party, d *disk.LoopDisk) error {
 	for _, n := range p.Nodes {
 		network.ExpectExit(n) // A node may notice that its disk is gone and exit before it is killed.
 	}

@@ -80,10 +80,10 @@ func (x *Trial) timeAlertAcrossLeaderKill(ctx context.Context,
 		killed = make(chan error, 1)
 		submission := time.Now().Add(max(0, -kill))
 		go func() { // The function waits for this goroutine before it returns.
-			sleep.For(ctx, time.Until(submission.Add(kill)))
+			sleep.Sleep(ctx, time.Until(submission.Add(kill)))
 			killed <- leader.Kill()
 		}()
-		sleep.For(ctx, time.Until(submission))
+		sleep.Sleep(ctx, time.Until(submission))
 	})
 	if killed != nil {
 		err = cmp.Or(err, <-killed)

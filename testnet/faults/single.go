@@ -211,7 +211,7 @@ func (s *scene) pageBothParties(ctx context.Context) error {
 			return err
 		}
 	}
-	sleep.For(ctx, reactionTime)
+	sleep.Sleep(ctx, reactionTime)
 	return ctx.Err()
 }
 

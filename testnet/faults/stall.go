@@ -19,7 +19,7 @@ const replacedWithin = 5 * time.Second
 // testDiskStall blocks the disk of XA's leader and submits a statement at another node. Each node
 // has a disk of its own.
 func testDiskStall(ctx context.Context, x *Trial) error {
-	disks := map[*network.Node]*disk.Loop{}
+	disks := map[*network.Node]*disk.LoopDisk{}
 	for _, n := range x.XA.Nodes {
 		d, err := x.putNodesOnDisk(ctx, "disk-"+n.Name, n)
 		if err != nil {
@@ -41,7 +41,7 @@ func testDiskStall(ctx context.Context, x *Trial) error {
 	return err
 }
 
-func (x *Trial) stallLeader(ctx context.Context, n *network.Node, d *disk.Loop) error {
+func (x *Trial) stallLeader(ctx context.Context, n *network.Node, d *disk.LoopDisk) error {
 	ends := network.ExpectExit(n)
 	if err := d.Stall(); err != nil {
 		return err

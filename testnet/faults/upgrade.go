@@ -20,7 +20,7 @@ func checkReleaseCommitExists() error { return builds.CheckCommit(builds.LastRel
 // traffic each node is moved to this version, the leader last, and then back.
 func testRollingUpgrade(ctx context.Context, x *Trial) error {
 	released := filepath.Join(x.Dir, "released", "testnet")
-	if err := builds.OfCommit(ctx, filepath.Dir(released), builds.LastRelease, "testnet"); err != nil {
+	if err := builds.BuildCommit(ctx, filepath.Dir(released), builds.LastRelease, "testnet"); err != nil {
 		return err
 	}
 	for _, n := range x.XA.Nodes {

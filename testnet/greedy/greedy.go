@@ -15,12 +15,12 @@ import (
 	"testing"
 )
 
-// MaxBytes is what a reader may allocate until it has refused a file.
-const MaxBytes = 200_000_000
+// MaxAllocated is what a reader may allocate until it has refused a file.
+const MaxAllocated = 200_000_000
 
-// Within fails the test if read allocates more than MaxBytes in all, which also bounds its peak.
+// AllocatesWithin fails the test if read allocates more than MaxAllocated in all, which also bounds its peak.
 // The count is that of the whole process, so the test must not be parallel.
-func Within(t testing.TB, name string, read func()) {
+func AllocatesWithin(t testing.TB, name string, read func()) {
 	t.Helper()
 	SkipUnderRace(t)
 	var before, after runtime.MemStats
@@ -28,8 +28,8 @@ func Within(t testing.TB, name string, read func()) {
 	read()
 	runtime.ReadMemStats(&after)
 	n := after.TotalAlloc - before.TotalAlloc
-	if t.Logf("%s: %d MB", name, n/1e6); n > MaxBytes {
-		t.Errorf("%s: allocated %d MB, want at most %d", name, n/1e6, MaxBytes/1_000_000)
+	if t.Logf("%s: %d MB", name, n/1e6); n > MaxAllocated {
+		t.Errorf("%s: allocated %d MB, want at most %d", name, n/1e6, MaxAllocated/1_000_000)
 	}
 }
 

@@ -124,7 +124,7 @@ type scenario struct {
 	transcript *os.File
 	daemons    *daemonMonitor
 	pager      *pageInbox
-	disk       *disk.Loop // the test disk; nil until one is mounted
+	disk       *disk.LoopDisk // the test disk; nil until one is mounted
 
 	xc growingParty
 
@@ -145,7 +145,7 @@ func (l *scenario) setUp() (err error) {
 		return err
 	}
 	l.printHeading("build", "the programs, with clocks that this run can move")
-	if err := builds.WithEdits(l.ctx, l.path("bin"), Edits, "hotline", "hotlined", "hotline-audit"); err != nil {
+	if err := builds.BuildWithEdits(l.ctx, l.path("bin"), Edits, "hotline", "hotlined", "hotline-audit"); err != nil {
 		return err
 	}
 	if l.daemons, err = newDaemonMonitor(l.failOnDaemonExit); err != nil {

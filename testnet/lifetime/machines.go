@@ -153,13 +153,13 @@ func (l *scenario) playClockJump() {
 }
 
 func (l *scenario) playFullDisk() {
-	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", disk.CheckSupport()) {
+	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", disk.CheckLoopSupport()) {
 		return
 	}
 	node := l.awaitLeaderAndVoters()
 	l.stopNode(node)
 	var err error
-	l.disk, err = disk.NewLoop(l.ctx, l.path("disk"))
+	l.disk, err = disk.NewLoopDisk(l.ctx, l.path("disk"))
 	if l.failOnError(err); l.failed() {
 		return
 	}

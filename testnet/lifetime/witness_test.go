@@ -21,7 +21,7 @@ import (
 // then find the lost FLASH.
 func TestRunbookWhenOnlyAWitnessSawTheLoss(t *testing.T) {
 	long.Test(t, "it builds the programs, and starts five nodes and a witness")
-	witness := litewitness.Start(t)
+	witness := litewitness.StartWitness(t)
 	playAlone(t, job{"witness", "XB's only node is reverted, and only its witness notices", func(l *scenario) {
 		l.addWitnessToXB(witness)
 		l.rotateLogKeyOfXB(witness)

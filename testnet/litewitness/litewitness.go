@@ -46,8 +46,8 @@ func serveKey(t *testing.T, socket string) (fingerprint string) {
 	return ssh.FingerprintSHA256(public)
 }
 
-// Start starts a witness that knows no log yet. It skips the test if the program is missing.
-func Start(t *testing.T) *Witness {
+// StartWitness starts a witness that knows no log yet. It skips the test if the program is missing.
+func StartWitness(t *testing.T) *Witness {
 	if _, err := exec.LookPath("litewitness"); err != nil && os.Getenv("HOTLINE_WITNESS_REQUIRED") == "" {
 		t.Skip("litewitness is not on PATH: .ci/run tools builds it")
 	}

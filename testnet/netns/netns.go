@@ -23,18 +23,18 @@ type Namespace struct {
 // created counts this process's namespaces, to give each a unique name.
 var created atomic.Uint32
 
-// Available returns an error if this process cannot create namespaces.
-func Available() error {
-	ns, err := New("probe")
+// NamespacesAvailable returns an error if this process cannot create namespaces.
+func NamespacesAvailable() error {
+	ns, err := NewNamespace("probe")
 	if err != nil {
 		return fmt.Errorf("network namespaces need Linux, root and iproute2: %w", err)
 	}
 	return ns.Close()
 }
 
-// New creates a namespace that has only a loopback interface. The label becomes part of its name in
+// NewNamespace creates a namespace that has only a loopback interface. The label becomes part of its name in
 // "ip netns list". The caller must close it.
-func New(label string) (*Namespace, error) {
+func NewNamespace(label string) (*Namespace, error) {
 	ns := &Namespace{fmt.Sprintf("hotline-%d-%d-%s", os.Getpid(), created.Add(1), label)}
 	if err := runCommand("ip", "netns", "add", ns.name); err != nil {
 		return nil, err

@@ -9,7 +9,7 @@ import (
 
 // Promise: linked namespaces reach each other, and the machine's own network is left as it was.
 func TestLinkedNamespacesReachEachOther(t *testing.T) {
-	if err := Available(); err != nil {
+	if err := NamespacesAvailable(); err != nil {
 		if os.Getenv("HOTLINE_NAMESPACES_REQUIRED") != "" {
 			t.Fatal(err)
 		}
@@ -22,7 +22,7 @@ func TestLinkedNamespacesReachEachOther(t *testing.T) {
 		}
 	}
 	host := func(label string) *Namespace {
-		ns, err := New(label)
+		ns, err := NewNamespace(label)
 		must(err)
 		t.Cleanup(func() { must(ns.Close()) })
 		return ns

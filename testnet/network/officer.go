@@ -320,7 +320,7 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 		for ctx.Err() == nil {
 			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}},
 				func(r *desk.Reply) error { return w.receive(ctx, r) })
-			sleep.For(ctx, WatchPause)
+			sleep.Sleep(ctx, WatchPause)
 		}
 	}()
 	_, err := w.Wait(ctx, "the watch of "+o.Name+" begins",

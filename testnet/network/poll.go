@@ -26,7 +26,7 @@ func PollEvery(ctx context.Context, pause time.Duration, description string, che
 		if err == nil {
 			return nil
 		}
-		if !sleep.For(ctx, pause) {
+		if !sleep.Sleep(ctx, pause) {
 			return fmt.Errorf("waiting until %s: %w: %w", description, err, context.Cause(ctx))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/world"
 )
@@ -77,7 +78,7 @@ func (n *night) releaseAtOneInstant(p *world.Party, drafts []hotline.ID) {
 			if r.Texts("not-releasable") != nil || r.Admit(officer.Consent{}) != nil {
 				return errNothingToDo
 			}
-			for _, part := range append([]*view.Draft{draft}, draft.Further...) {
+			for _, part := range append([]*history.Draft{draft}, draft.Further...) {
 				raw, err := hotline.Countersign(part.Statement.Raw, d.Key)
 				if err != nil {
 					return err

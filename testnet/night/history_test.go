@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
@@ -62,7 +61,7 @@ func (c *caseIsTheLog) step(n *night) {
 
 // lookAtCase returns nil if the case has not arrived, or the log has grown meanwhile.
 func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
-	r, index := d.Reader(), new(officer.Cases)
+	r, index := d.Reader(), new(cases.Index)
 	look := &caseLook{party: d.p, at: d.n.Now(), exports: map[string][]*mark{}, abuse: map[hotline.ID][]*mark{}}
 	var err error
 	if look.status, err = r.StatusWithAllDuties(d.ctx); err != nil {
@@ -85,7 +84,7 @@ func (d *atDesk) lookAtCase(id hotline.CaseID) (*caseLook, error) {
 			return nil, err
 		}
 	}
-	for _, row := range d.Profile().ListCases(index, cases.CaseFilter{}, look.status.Duties, 1000).Cases {
+	for _, row := range index.List(d.Profile().Viewpoint(), cases.CaseFilter{}, look.status.Duties, 1000).Cases {
 		if row.ID == id {
 			look.listed = &row
 		}

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -167,7 +167,7 @@ func (n *night) checkLabel(st *hotline.Statement, known []invariants.Logged) (li
 			return x.Header.From == st.Header.From && x.Label() == st.Label() && slices.Equal(x.Header.To, st.Header.To)
 		})
 	}
-	restates := strings.HasPrefix(view.TextOf(n.contentOf(st).body), "Correction: ") && !slices.ContainsFunc(marks, isNew)
+	restates := strings.HasPrefix(history.TextOf(n.contentOf(st).body), "Correction: ") && !slices.ContainsFunc(marks, isNew)
 	if n.chosenLabels[st.ID] || len(marks) == 0 || restates {
 		return nil
 	}

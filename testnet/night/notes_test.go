@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/testnet/world"
 )
 
@@ -58,7 +58,7 @@ func (n *night) talkAmongOurselves(dice *rand.Rand) {
 			if err != nil {
 				return err
 			}
-			note := sign.NewNote{Case: b.Case, Status: st.Header.Status, Act: hotline.NoteWrites}
+			note := officer.NewNote{Case: b.Case, Status: st.Header.Status, Act: hotline.NoteWrites}
 			switch {
 			case b.MayEndCall(d.Self.Name):
 				note.Act, note.Call = hotline.NoteEndsCall, b.Call.Note
@@ -73,7 +73,7 @@ func (n *night) talkAmongOurselves(dice *rand.Rand) {
 }
 
 // writeNote writes a note. called says that the director is being called to its case already.
-func (d *atDesk) writeNote(note sign.NewNote, called bool) error {
+func (d *atDesk) writeNote(note officer.NewNote, called bool) error {
 	n, began := d.n, d.n.Now()
 	m := &memo{party: d.p, in: note.Case, mark: n.newName()}
 	n.memos, note.Text = append(n.memos, m), "Between us: "+m.mark.String()

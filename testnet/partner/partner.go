@@ -97,7 +97,7 @@ func (p *Partner) completeSetup(ctx context.Context, party setup.Ceremony) error
 				hashOfDraft(party.Dir), strict.Shell(filepath.Dir(p.Public)),
 				strict.Shell(filepath.Join(party.Dir, setup.PublicDir)))
 		}
-		if !sleep.For(ctx, partnerPause) {
+		if !sleep.Sleep(ctx, partnerPause) {
 			return nil
 		}
 	}
@@ -149,7 +149,7 @@ func (p *Partner) runNode(ctx context.Context, partyDir, partyCode string) (err 
 		return err
 	}
 	defer s.Close()
-	for sleep.For(ctx, partnerPause) {
+	for sleep.Sleep(ctx, partnerPause) {
 		if err := p.acknowledgeAll(ctx, s); err != nil && ctx.Err() == nil {
 			// The error is only reported, because the next poll tries again.
 			p.Tell("%s: %v", partyCode, err)

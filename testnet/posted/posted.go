@@ -10,9 +10,9 @@ import (
 // maxBody is far more than any page has.
 const maxBody = 1 << 20
 
-// Whole passes on only the requests whose body has arrived whole. A test stops its nodes and other
+// WholeRequest passes on only the requests whose body has arrived whole. A test stops its nodes and other
 // senders at any moment, so a request that breaks off is neither a fault nor a page.
-func Whole(handler http.HandlerFunc) http.Handler {
+func WholeRequest(handler http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 		if err != nil {

@@ -17,7 +17,7 @@ func TestOnlyWholeRequestsArrive(t *testing.T) {
 		}
 	}
 	got := make(chan string, 2)
-	server := httptest.NewServer(Whole(func(_ http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(WholeRequest(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		got <- string(body)
 	}))

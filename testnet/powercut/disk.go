@@ -18,7 +18,7 @@ import (
 	"testing"
 )
 
-// A Disk notes the syncs of one test. It sees only those of the goroutine that called Watch.
+// A Disk notes the syncs of one test. It sees only those of the goroutine that called WatchDisk.
 type Disk struct {
 	// Dir is the watched folder. It is empty at first.
 	Dir string
@@ -39,8 +39,8 @@ type inode struct {
 	names   map[string]*inode // of a folder, at its last sync
 }
 
-// Watch returns a disk for a new temporary folder. Call it once, from the goroutine of the test.
-func Watch(t testing.TB) *Disk {
+// WatchDisk returns a disk for a new temporary folder. Call it once, from the goroutine of the test.
+func WatchDisk(t testing.TB) *Disk {
 	t.Helper()
 	dir, err := filepath.EvalSymlinks(t.TempDir())
 	if err != nil {

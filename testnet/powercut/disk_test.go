@@ -11,7 +11,7 @@ import (
 // Promise: a cut leaves the content of a file only after its sync, and its name only after the sync
 // of its folder. A sync that has failed saves nothing.
 func TestOnlyWhatWasSyncedIsLeft(t *testing.T) {
-	disk := Watch(t)
+	disk := WatchDisk(t)
 	at := func(name string) string { return filepath.Join(disk.Dir, name) }
 	sync := func(name string) error {
 		f, err := os.Open(at(name))

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -139,7 +140,7 @@ func (s *scenario) stopAttack(ctx context.Context, p, asker *network.Party, inqu
 	if err != nil {
 		return err
 	}
-	r := indicators.Of(st, view.IncidentFactsOf(body), "", "")
+	r := indicators.Of(st, history.IncidentFactsOf(body), "", "")
 	r.Traffic = hotline.TrafficOf(body)
 	r.Reporter = fmt.Sprintf("CERT %s <abuse@cert.%s.example>", p.Code, strings.ToLower(string(p.Code)))
 	report, err := indicators.Write(indicators.XARF, r)

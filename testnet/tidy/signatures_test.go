@@ -11,8 +11,8 @@ import (
 // signers lists every function that signs a statement. True marks those that sign what an officer
 // has written, and so must pass the check before signing first.
 var signers = map[string]bool{
-	"ops/officer/sign/sign.go: Sign":        true,
-	"ops/officer/sign/sign.go: Countersign": true,
+	"ops/officer/sign.go: signParts":        true,
+	"ops/officer/sign.go: countersignParts": true,
 
 	// Public documents, and the group's own statements, which hold nobody's new words.
 	"ops/party/ceremony/convention.go: Finish":       false,

@@ -8,27 +8,27 @@ import (
 	"testing"
 )
 
-// PIN is the PIN of every token that New creates.
-const PIN = "1234"
+// TokenPIN is the TokenPIN of every token that NewTokens creates.
+const TokenPIN = "1234"
 
-// Module is the path of SoftHSM's library on Debian.
-const Module = "/usr/lib/softhsm/libsofthsm2.so"
+// TokenModule is the path of SoftHSM's library on Debian.
+const TokenModule = "/usr/lib/softhsm/libsofthsm2.so"
 
-// Required names the environment variable that makes tests fail, instead of skip, if SoftHSM is not
+// TokensRequired names the environment variable that makes tests fail, instead of skip, if SoftHSM is not
 // installed.
-const Required = "HOTLINE_TOKENS_REQUIRED"
+const TokensRequired = "HOTLINE_TOKENS_REQUIRED"
 
-// Root and Officer are the labels of the two test tokens.
+// RootToken and OfficerToken are the labels of the two test tokens.
 const (
-	Root    = "XA root"
-	Officer = "XA-O1"
+	RootToken    = "XA root"
+	OfficerToken = "XA-O1"
 )
 
 var dir string // holds the tokens; empty until they are created
 
-// Main runs the tests of a program, removes the tokens, and returns the exit code. TestMain calls
+// RunWithTokens runs the tests of a program, removes the tokens, and returns the exit code. TestMain calls
 // it.
-func Main(m *testing.M) int {
+func RunWithTokens(m *testing.M) int {
 	code := m.Run()
 	if dir != "" {
 		_ = os.RemoveAll(dir)
@@ -36,18 +36,18 @@ func Main(m *testing.M) int {
 	return code
 }
 
-// New creates the two test tokens and returns the path of their PKCS#11 module. SoftHSM reads its
+// NewTokens creates the two test tokens and returns the path of their PKCS#11 module. SoftHSM reads its
 // settings only once per process, so all tests of a program share the tokens of the first call.
-func New(t testing.TB) string {
+func NewTokens(t testing.TB) string {
 	t.Helper()
-	if _, err := os.Stat(Module); err != nil {
-		if os.Getenv(Required) != "" {
-			t.Fatalf("%s is set: install softhsm2: %v", Required, err)
+	if _, err := os.Stat(TokenModule); err != nil {
+		if os.Getenv(TokensRequired) != "" {
+			t.Fatalf("%s is set: install softhsm2: %v", TokensRequired, err)
 		}
 		t.Skip("SoftHSM is not installed")
 	}
 	if dir != "" {
-		return Module
+		return TokenModule
 	}
 	var err error
 	if dir, err = os.MkdirTemp("", "hotline-tokens-"); err != nil {
@@ -60,12 +60,12 @@ func New(t testing.TB) string {
 	if err := os.Setenv("SOFTHSM2_CONF", conf); err != nil {
 		t.Fatal(err)
 	}
-	for _, label := range []string{Root, Officer} {
+	for _, label := range []string{RootToken, OfficerToken} {
 		out, err := exec.Command("softhsm2-util", "--init-token", "--free", "--label", label, "--pin",
-			PIN, "--so-pin", PIN).CombinedOutput()
+			TokenPIN, "--so-pin", TokenPIN).CombinedOutput()
 		if err != nil {
 			t.Fatalf("softhsm2-util: %v: %s", err, out)
 		}
 	}
-	return Module
+	return TokenModule
 }

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// Command returns a call of the verifier in the repository at root. If the verifier cannot run, the
+// VerifierCommand returns a call of the verifier in the repository at root. If the verifier cannot run, the
 // result is nil, or the test fails if HOTLINE_VERIFIER_REQUIRED is set.
-func Command(t *testing.T, root string, args ...string) *exec.Cmd {
+func VerifierCommand(t *testing.T, root string, args ...string) *exec.Cmd {
 	t.Helper()
 	dir := filepath.Join(root, "hotline", "testdata", "verifier")
 	node, err := exec.LookPath("node")

@@ -168,7 +168,7 @@ func countOf(t *testing.T, folder string, convention hotline.ID) *hotline.Count 
 // cannot run.
 func otherCount(t *testing.T, dossier string, convention hotline.ID) *hotline.Count {
 	t.Helper()
-	cmd := verifier.Command(t, "../..", "question", dossier, "--convention", convention.String(), "--json")
+	cmd := verifier.VerifierCommand(t, "../..", "question", dossier, "--convention", convention.String(), "--json")
 	if cmd == nil {
 		return nil
 	}

@@ -29,7 +29,7 @@ func Addr(site, host int) string { return fmt.Sprintf("198.18.%d.%d", site, host
 func New(sites, hosts int) (*Net, error) {
 	n := new(Net)
 	for site := range sites {
-		ns, err := netns.New("site")
+		ns, err := netns.NewNamespace("site")
 		if err != nil {
 			return nil, errors.Join(err, n.Close())
 		}

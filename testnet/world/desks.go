@@ -28,17 +28,17 @@ func (p *Party) ListenPacket(context.Context, string, string) (net.PacketConn, e
 
 // OpenDesk opens the session of the officer at a post, such as L1, as a command does.
 func (p *Party) OpenDesk(post string) (*officer.Session, error) {
-	home := filepath.Join(p.World.Dir, p.Name(post))
-	if os.Mkdir(home, 0o700) == nil {
+	homeDir := filepath.Join(p.World.Dir, p.Name(post))
+	if os.Mkdir(homeDir, 0o700) == nil {
 		key, err := p.Officer(post).Encrypt(keys.PurposeOfficer, Passphrase, keys.TestnetCost())
 		p.World.Must(err)
-		p.World.Must(keys.Write(filepath.Join(home, "officer.key"), key))
+		p.World.Must(keys.Write(filepath.Join(homeDir, "officer.key"), key))
 		settings := fmt.Sprintf("party = %q\nofficer = %q\nkey = 'officer.key'\ndocuments = '../documents'\nconvention = %q\n",
 			p.Code, p.Name(post), p.Convention.ID)
 		settings += fmt.Sprintf("prefixes = ['%s', '%s']\n", p.Networks()[0], p.Networks()[1])
-		p.World.Must(os.WriteFile(filepath.Join(home, profile.SettingsFile), []byte(settings), 0o600))
+		p.World.Must(os.WriteFile(filepath.Join(homeDir, profile.SettingsFile), []byte(settings), 0o600))
 	}
-	return officer.Open(context.Background(), officer.Options{Home: home, Known: true, Now: p.World.Clock,
+	return officer.Open(context.Background(), officer.Options{Home: homeDir, Known: true, Now: p.World.Clock,
 		Dialer: desk.Dialer{Network: p},
 		Ask:    func(string) ([]byte, error) { return append([]byte(nil), Passphrase...), nil }})
 }

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// history holds every page of a run, every end of pages, and the newest lines about events.
-type history struct {
+// runHistory holds every page of a run, every end of pages, and the newest lines about events.
+type runHistory struct {
 	mu    sync.Mutex
 	lines []string
 	Heard []Heard
@@ -22,7 +22,7 @@ type history struct {
 // lastLines is the number of lines shown when a run fails.
 const lastLines = 200
 
-func (h *history) Note(at hotline.Time, format string, args ...any) {
+func (h *runHistory) Note(at hotline.Time, format string, args ...any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.lines = append(h.lines, at.Std().Format("01-02 15:04:05.000 ")+fmt.Sprintf(format, args...))
@@ -31,7 +31,7 @@ func (h *history) Note(at hotline.Time, format string, args ...any) {
 	}
 }
 
-func (h *history) Last() string {
+func (h *runHistory) Last() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return strings.Join(h.lines[max(0, len(h.lines)-lastLines):], "\n")
@@ -54,7 +54,7 @@ type Heard struct {
 	Told  bool // from a watching desk; false: from the leader's log output
 }
 
-func (h *history) hear(x Heard) {
+func (h *runHistory) hear(x Heard) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.Heard = append(h.Heard, x)

@@ -50,7 +50,7 @@ type World struct {
 	acts       sync.WaitGroup
 	plan       []*act
 	Parties    []*Party
-	History    history
+	History    runHistory
 	Skipped    time.Duration // skipped part of the nodes' time
 	Awake      time.Duration // remaining part of the nodes' time
 }

@@ -18,9 +18,9 @@ import (
 // published is the base URL by which the files of the XARF schema refer to each other.
 const published = "https://xarf.org/schemas/v4/"
 
-// ParseAndValidate fails t unless jsonLines holds one or more valid reports, one on each line, and
+// ValidateXARF fails t unless jsonLines holds one or more valid reports, one on each line, and
 // returns them. Without the schema it skips t, or fails it if HOTLINE_SHARED_REQUIRED is set.
-func ParseAndValidate(t testing.TB, jsonLines []byte) (reports []map[string]any) {
+func ValidateXARF(t testing.TB, jsonLines []byte) (reports []map[string]any) {
 	t.Helper()
 	schema, err := load()
 	if os.IsNotExist(err) && os.Getenv("HOTLINE_SHARED_REQUIRED") == "" {

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra/doc"
 )
 
-// Write writes a man page for root and for each of its subcommands into dir. The output is
+// WriteManPages writes a man page for root and for each of its subcommands into dir. The output is
 // reproducible.
-func Write(root *cobra.Command, section, dir string) error {
+func WriteManPages(root *cobra.Command, section, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("man pages: %w", err)
 	}
@@ -33,13 +33,13 @@ func Write(root *cobra.Command, section, dir string) error {
 	return nil
 }
 
-// Command returns the subcommand "man DIR", which writes the man pages of the program that it
+// ManCommand returns the subcommand "man DIR", which writes the man pages of the program that it
 // belongs to.
-func Command(section string) *cobra.Command {
+func ManCommand(section string) *cobra.Command {
 	return &cobra.Command{
 		Use:   "man DIR",
 		Short: "write the man pages of all verbs into a directory",
 		Args:  cobra.ExactArgs(1),
-		RunE:  func(c *cobra.Command, args []string) error { return Write(c.Root(), section, args[0]) },
+		RunE:  func(c *cobra.Command, args []string) error { return WriteManPages(c.Root(), section, args[0]) },
 	}
 }

@@ -142,7 +142,7 @@ func (d *builder) findRotas() error {
 		}
 		if until != 0 {
 			d.rotas[x.Head.Party] = max(d.rotas[x.Head.Party], until)
-			d.sum.RotasUntil = max(d.sum.RotasUntil, human.Day(until))
+			d.sum.RotasUntil = max(d.sum.RotasUntil, human.FormatDay(until))
 		}
 	}
 	d.sum.Rotas = strings.Join(hotline.Strings(slices.Sorted(maps.Keys(d.rotas))), " ")

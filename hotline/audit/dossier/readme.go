@@ -56,7 +56,7 @@ func (d *builder) writeReadme() error {
 	r.paragraph("", r.book.Fixed("procedure"))
 	for _, p := range slices.Sorted(maps.Keys(d.rotas)) {
 		r.WriteString("\n")
-		r.paragraph("", r.text("rota", "party", string(p), "day", human.Day(d.rotas[p])))
+		r.paragraph("", r.text("rota", "party", string(p), "day", human.FormatDay(d.rotas[p])))
 	}
 	r.WriteString("\n")
 	r.paragraph("", r.text("directories"))

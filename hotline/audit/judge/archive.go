@@ -19,7 +19,7 @@ func (j *logAudit) checkStatementInArchive(it *decodedLeaf) {
 	case h.Issued > a.Last && !a.Ended:
 		a.Ended = true
 		j.report.addCaveat(endsEarly, h.From, "statements of %s after %s: the given archive ends there",
-			h.From, human.Time(a.Last))
+			h.From, human.FormatTime(a.Last))
 	case h.Issued <= a.Last:
 		j.addObservation(withDoubt(NewObservation(NotInArchive, h.From, it.Index,
 			"entry %d of %s holds %s, signed by %s, and the archive that %s shows lacks the statement",

@@ -191,7 +191,7 @@ func (t *chronology) fillSentEvent(e *Event, it *decodedLeaf, c *hotline.Sent) {
 	case hotline.KindDetection:
 		e.Detected = h.Detected
 		e.Text = fmt.Sprintf("%s adopts a detection, case %s/%s (%s), detected at %s: it must be assessed",
-			who, t.self, st.ID.Short(), h.Status, human.Time(h.Detected))
+			who, t.self, st.ID.Short(), h.Status, human.FormatTime(h.Detected))
 	case hotline.KindAssessment:
 		e.Verdict = h.Verdict
 		e.Text = fmt.Sprintf("%s assesses case %s: %s", who, h.Case, h.Verdict)
@@ -241,7 +241,7 @@ func (t *chronology) fillReceivedEvent(e *Event, it *decodedLeaf, c *hotline.Rec
 	h := &st.Header
 	e.Statement, e.Kind, e.Routine, e.Peer = st.ID.String(), h.Kind.String(), isLineTest(h.Kind), h.From
 	e.Text = fmt.Sprintf("%s receives %s of %s, tendered at %s, sequence %d%s", t.self, statementTitle(st), h.From,
-		human.Time(it.preverified.sender.Time), it.preverified.sender.Sent.SequenceFor(t.self), formatNamedSeats(h))
+		human.FormatTime(it.preverified.sender.Time), it.preverified.sender.Sent.SequenceFor(t.self), formatNamedSeats(h))
 	switch {
 	case c.Code != "":
 		e.Type = "rejected"
@@ -254,7 +254,7 @@ func (t *chronology) fillReceivedEvent(e *Event, it *decodedLeaf, c *hotline.Rec
 			p := body.(*hotline.PassedOn)
 			e.Passage = &Passage{p.Statement.String(), p.To, h.Issued}
 			e.Text = fmt.Sprintf("%s holds the word of %s that it passed statement %s on to %s at %s",
-				t.self, h.From, p.Statement.Short(), p.To, human.Time(h.Issued))
+				t.self, h.From, p.Statement.Short(), p.To, human.FormatTime(h.Issued))
 		}
 	case h.Kind == hotline.KindReject:
 		e.Text = fmt.Sprintf("%s learns that %s does not accept statement %s: %s", t.self, h.From,
@@ -280,10 +280,10 @@ func (t *chronology) describeEnvelopeStatement(e *Event, it *decodedLeaf, c *hot
 	h := &st.Header
 	e.Statement, e.Kind, e.Peer = st.ID.String(), h.Kind.String(), h.From
 	e.Text = fmt.Sprintf("%s gets %s of %s, issued at %s, by %s%s", t.self, statementTitle(st), h.From,
-		human.Time(h.Issued), c.By, formatNamedSeats(h))
+		human.FormatTime(h.Issued), c.By, formatNamedSeats(h))
 	if h.Kind == hotline.KindAcknowledgement {
 		e.Text = fmt.Sprintf("%s gets the acknowledgement of statement %s by %s%s, issued at %s, by %s",
-			t.self, h.Re.Short(), t.signerNames(st), formatNamedSeats(h), human.Time(h.Issued), c.By)
+			t.self, h.Re.Short(), t.signerNames(st), formatNamedSeats(h), human.FormatTime(h.Issued), c.By)
 	}
 	if isTimeUnproven(c.Marks) {
 		e.Text += "; no majority of clocks backed the time"
@@ -301,7 +301,7 @@ func (t *chronology) fillReceiptedEvent(e *Event, it *decodedLeaf) {
 		e.Kind, e.Routine = row.kind.String(), isLineTest(row.kind)
 	}
 	e.Text = fmt.Sprintf("%s holds the receipt of %s for statement %s: stored at %s as entry %d, %d voters",
-		t.self, r.Party, r.Statement.Short(), human.Time(r.Time), r.Index, r.Voters)
+		t.self, r.Party, r.Statement.Short(), human.FormatTime(r.Time), r.Index, r.Voters)
 }
 
 func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
@@ -312,7 +312,7 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 	if len(d.Targets) > 0 {
 		t.countReachedRung(d)
 	}
-	subject, due := d.Subject.Short(), human.Time(d.Due)
+	subject, due := d.Subject.Short(), human.FormatTime(d.Due)
 	switch {
 	case t.fillRecurringDutyEvent(e, d):
 	case d.Overdue && d.Duty == hotline.DutyDeliver:
@@ -346,7 +346,7 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 // fillRecurringDutyEvent describes a timer of the line or of the contact data, which no statement
 // opened. It returns false for other duties.
 func (t *chronology) fillRecurringDutyEvent(e *Event, d *hotline.Due) (isRecurring bool) {
-	due := human.Time(d.Due)
+	due := human.FormatTime(d.Due)
 	switch d.Duty {
 	case hotline.DutyLineTest:
 		e.Type, e.Routine, e.Text = "line-test", true,
@@ -441,7 +441,7 @@ func (t *chronology) describePage(e *Event, x *hotline.Page) {
 	}
 	e.Text = fmt.Sprintf("%s: the page for %s was %s by %s", t.self, alarm, x.End, x.Node)
 	for _, a := range x.Attempts {
-		e.Text += fmt.Sprintf("; %s %s at %s", a.Channel, a.Result, human.Time(a.Last))
+		e.Text += fmt.Sprintf("; %s %s at %s", a.Channel, a.Result, human.FormatTime(a.Last))
 		if a.Tries > 1 {
 			e.Text += fmt.Sprintf(", the last of %d tries", a.Tries)
 		}

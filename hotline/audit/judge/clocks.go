@@ -45,8 +45,8 @@ func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	if isMisorderedBeyondSkew(later.time, earlier.time) {
 		o := NewObservation(TimeContradiction, later.party, later.entry,
 			"statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it",
-			id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
-			human.Time(earlier.time), human.Duration(earlier.time-later.time))
+			id.Short(), later.entry, later.party, human.FormatTime(later.time), earlier.entry, earlier.party,
+			human.FormatTime(earlier.time), human.FormatDuration(earlier.time-later.time))
 		j.reportClockDifference(o, later, earlier)
 	}
 }
@@ -72,7 +72,7 @@ func (j *logAudit) checkWitnessSelfContradiction(witnessEntry timedEntry, lastIn
 	}
 	o := NewObservation(TimeContradiction, s.by, witnessEntry.entry,
 		"%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word, as after a clock is set back",
-		s.by, j.Party, human.Time(s.time), s.by, human.Time(witnessEntry.time), human.Duration(witnessEntry.time-end))
+		s.by, j.Party, human.FormatTime(s.time), s.by, human.FormatTime(witnessEntry.time), human.FormatDuration(witnessEntry.time-end))
 	o.Skew = witnessEntry.time - end
 	j.deferClockSkewObservation(o)
 	if isMisorderedBeyondSkew(witnessEntry.time, lastLeaf.time) {

@@ -55,7 +55,7 @@ func (c *documents) add(entry uint64, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	doubt := lineage.Last(c.conventions, d.Party).Version
+	doubt := lineage.LastReplacement(c.conventions, d.Party).Version
 	c.doubts.add(entry, d, doubt)
 	c.recordGenerationEnd(d, doubt)
 	list := c.directories[d.Party]

@@ -66,8 +66,8 @@ func (c *crossCheck) checkHeadAgainstExport(holderExport, signerExport int, p *p
 	}
 	o := NewObservation(BackDated, party, entry,
 		"%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later",
-		what, party, human.Time(p.OwnTime), of.Party, p.Index, human.Time(lastLeaf.time),
-		human.Duration(lastLeaf.time-p.OwnTime))
+		what, party, human.FormatTime(p.OwnTime), of.Party, p.Index, human.FormatTime(lastLeaf.time),
+		human.FormatDuration(lastLeaf.time-p.OwnTime))
 	by.reportClockDifference(o, timedEntry{party, entry, p.OwnTime}, timedEntry{of.Party, p.Index, lastLeaf.time})
 	return nil
 }

@@ -69,7 +69,7 @@ func (j *logAudit) trackMissedDeadlines(it *decodedLeaf, signaturesValid bool) {
 
 func (o *Observation) noteDone(t hotline.Time) {
 	o.Done = t
-	o.Text += fmt.Sprintf("; it was done at %s, %s late", human.Time(t), human.Duration(t-o.Due))
+	o.Text += fmt.Sprintf("; it was done at %s, %s late", human.FormatTime(t), human.FormatDuration(t-o.Due))
 }
 
 // explainsLateness reports whether a kind explains an overdue duty of its sender (SPEC §4.43).
@@ -109,7 +109,7 @@ func (j *logAudit) describeMissedDeadline(e *hotline.Entry, due *hotline.Due) st
 			string(due.Peer),
 		hotline.DutyConsult: "after statement %s no reply to the consult was tendered to " + string(due.Peer),
 	}[due.Duty]
-	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + human.Time(due.Due)
+	return fmt.Sprintf(what, due.Subject.Short()) + where + " by " + human.FormatTime(due.Due)
 }
 
 // annotateStillOverdueDuties adds to the observation of each duty that is still overdue at the end

@@ -103,11 +103,11 @@ func (i *Interval) Words() string {
 	}
 	after, before := "no signature bounds its beginning", "none its end"
 	if i.After != 0 {
-		after = fmt.Sprintf("after %s (signed by %s)", human.Time(i.After), i.AfterBy)
+		after = fmt.Sprintf("after %s (signed by %s)", human.FormatTime(i.After), i.AfterBy)
 	}
 	switch {
 	case i.Before != 0:
-		before = fmt.Sprintf("before %s (signed by %s)", human.Time(i.Before), i.BeforeBy)
+		before = fmt.Sprintf("before %s (signed by %s)", human.FormatTime(i.Before), i.BeforeBy)
 	case i.After != 0:
 		before = "no signature bounds its end"
 	}

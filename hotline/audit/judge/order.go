@@ -100,18 +100,18 @@ func (c *crossCheck) checkHeadPredatesEntry(holderExport int, p *proof) {
 	}
 	party, entry, behind := by.Party, p.Own, by.Party
 	t, unproven, what := p.OwnTime, p.OwnUnproven,
-		fmt.Sprintf("entry %d of %s, at %s,", p.Own, party, human.Time(p.OwnTime))
+		fmt.Sprintf("entry %d of %s, at %s,", p.Own, party, human.FormatTime(p.OwnTime))
 	if p.Kind == anchorProof {
 		party, entry, behind = p.Party, newest.Index, p.By
 		t, unproven, what = p.Time+wholeSecond, false,
-			fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.Time(p.Time))
+			fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.FormatTime(p.Time))
 	}
 	if unproven || !isMisorderedBeyondSkew(t, newest.Time) {
 		return
 	}
 	o := NewObservation(TimeContradiction, party, entry,
 		"%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later",
-		what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
-		human.Duration(newest.Time-t))
+		what, p.Index+1, p.Party, newest.Index, human.FormatTime(newest.Time), p.Party,
+		human.FormatDuration(newest.Time-t))
 	by.reportClockDifference(o, timedEntry{party: behind, time: t}, timedEntry{p.Party, newest.Index, newest.Time})
 }

@@ -70,7 +70,7 @@ func (c *crossCheck) reportOverdueDisagreements() {
 						Statement: w.subject.String(), Due: w.due,
 						Text: fmt.Sprintf("%s waited in vain for %s to %s by %s, by its own log; the log of %s does not call it overdue",
 							j.Party, w.owingPartyName(), describeDuty(w.duty, w.subject),
-							human.Time(w.due), w.peer)})
+							human.FormatTime(w.due), w.peer)})
 			}
 		}
 		if n := j.overdues.more; n > 0 {

@@ -56,7 +56,7 @@ func (j *logAudit) checkOwnProgramEntry(it *decodedLeaf) (signaturesValid bool) 
 			code = TimeContradiction
 		}
 		observe(code, "bears a time %s before that of the entry before it: the time of a log never goes back",
-			human.Duration(j.own.time-t))
+			human.FormatDuration(j.own.time-t))
 	}
 	j.own.time = it.entry.Time
 	err := j.docs.verifyEntrySignatures(j.preverifier, it)

@@ -214,7 +214,7 @@ func (v computedVerdict) store() error {
 	delete(j.own.recorded, dutyID{v.Class, v.Subject, v.Peer, v.Seat})
 	o := NewObservation(lapseCodes[v.Class], j.Party, v.OpenedBy,
 		"%s missed the deadline to %s; the time that it signed for this entry makes that due at %s", j.Party,
-		v.describe(), human.Time(v.Due))
+		v.describe(), human.FormatTime(v.Due))
 	if v.Outcome == NotDone {
 		o.Text += "; it was not done by the end of the log of " + string(v.newest.Party)
 	}

@@ -14,9 +14,9 @@ import (
 // was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
 	// logs holds each log's tables of time bounds, one for each of its exports, in the order given.
-	logs   map[logID][]*timebounds.Table
-	tables []*timebounds.Table // time bounds of the leaves, one table per export
-	forked map[logID]bool      // logs with two histories in the exports
+	logs   map[logID][]*timebounds.BoundsTable
+	tables []*timebounds.BoundsTable // time bounds of the leaves, one table per export
+	forked map[logID]bool            // logs with two histories in the exports
 }
 
 // logID identifies a log. A party begins a new generation when it closes its old log.
@@ -30,9 +30,9 @@ func compareLogIDs(a, b logID) int {
 }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
-	w := &timeBounds{logs: map[logID][]*timebounds.Table{}, forked: map[logID]bool{}}
+	w := &timeBounds{logs: map[logID][]*timebounds.BoundsTable{}, forked: map[logID]bool{}}
 	for _, j := range logs {
-		t := timebounds.NewTable(dir, j.leaves.Size)
+		t := timebounds.NewBoundsTable(dir, j.leaves.Size)
 		w.tables, w.logs[j.logID] = append(w.tables, t), append(w.logs[j.logID], t)
 	}
 	return w
@@ -152,8 +152,8 @@ func (j *logAudit) reportBackdatedCosignature(index uint64, lastCovered leafInfo
 	if isCosignatureTooEarly(lastCovered, s) {
 		o := NewObservation(TimeContradiction, j.Party, index,
 			"%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s",
-			s.by, j.Party, human.Time(s.time), human.Duration(lastCovered.time-end),
-			human.Time(lastCovered.time))
+			s.by, j.Party, human.FormatTime(s.time), human.FormatDuration(lastCovered.time-end),
+			human.FormatTime(lastCovered.time))
 		j.reportClockDifference(o, timedEntry{party: s.by, time: end}, timedEntry{j.Party, index, lastCovered.time})
 	}
 }
@@ -196,7 +196,7 @@ func (j *logAudit) recordAnchorCosignatures(it *decodedLeaf) error {
 			// ledger had to leave out an anchor from the future (SPEC §7.13 rule 3).
 			j.deferClockSkewObservation(NewObservation(BackDated, from, index,
 				"statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
-				f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
+				f.st.ID.Short(), human.FormatTime(p.OwnTime), s.by, human.FormatTime(p.Time)))
 		}
 		if err := j.proofs.Add(&p); err != nil {
 			return err

@@ -109,7 +109,7 @@ func (c *crossCheck) reportConflictsBeyondExports(l *beyondExportsScan) error {
 	if f := &l.back; f.count > 0 {
 		c.addObservation(withDoubt(NewObservation(TimeContradiction, f.b.Party, f.b.Index,
 			"%s signed that this entry is of %s, and that entry %d before it is of %s, %s later (%s and %s; %d such in all)",
-			f.b.Party, human.Time(f.b.Time), f.a.Index, human.Time(f.a.Time), human.Duration(f.a.Time-f.b.Time),
+			f.b.Party, human.FormatTime(f.b.Time), f.a.Index, human.FormatTime(f.a.Time), human.FormatDuration(f.a.Time-f.b.Time),
 			c.describeProofLocation(&f.b), c.describeProofLocation(&f.a), f.count), f.doubt))
 	}
 	return nil
@@ -169,11 +169,11 @@ func (j *logAudit) checkKeyInForce(it *decodedLeaf, c *hotline.Received) {
 	h, number := &f.st.Header, f.sender.Sent.Directory
 	var doubt uint64
 	if d := j.docs.directoryByNumber(h.From, number); d != nil {
-		doubt = lineage.OfDirectory(j.docs.conventions, d).Version
+		doubt = lineage.ReplacementOfDirectory(j.docs.conventions, d).Version
 	}
 	j.addObservation(withDoubt(NewObservation(KeyNotInForce, h.From, f.place.index,
 		"statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",
-		f.st.ID.Short(), human.Time(f.sender.Time), j.nameOfAuthorNotInForce(f), number, h.From, c.Code,
+		f.st.ID.Short(), human.FormatTime(f.sender.Time), j.nameOfAuthorNotInForce(f), number, h.From, c.Code,
 		it.Index, j.Party), doubt))
 }
 

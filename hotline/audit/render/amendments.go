@@ -197,7 +197,7 @@ func (w translator) writeAmendments(out io.Writer, c *conclusion) {
 
 func (w translator) describeTerms(versions []*hotline.SignedConvention) (list []termsText) {
 	for _, c := range versions {
-		t := termsText{articles.Heading(w.book, &c.Convention), articles.Of(w.book, &c.Convention)}
+		t := termsText{articles.ConventionHeading(w.book, &c.Convention), articles.Articles(w.book, &c.Convention)}
 		for i := range t.Articles {
 			t.Articles[i].Text = printableArticle(t.Articles[i].Text)
 		}

@@ -194,7 +194,7 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 	line := attackLine{Lead: w.about(t, "asked", "")}
 	if t.Request == hotline.RequestStop && t.Again {
 		line.Lead = w.book.Text("audit.asked-stop-again", "asker", string(t.Asker), "party", string(t.Asked),
-			"time", human.Second(t.Time))
+			"time", human.FormatSecond(t.Time))
 	} else if t.Request == hotline.RequestStop {
 		line.Lead = w.about(t, "asked-stop", "")
 	}
@@ -220,7 +220,7 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 	case t.Withdrawn:
 		a.say(w, w.about(t, "withdrew", ""))
 	case t.EndOutdated:
-		a.say(w, w.book.Text("audit.former-end", "asker", string(t.Asker), "time", human.Second(t.Confirmed)))
+		a.say(w, w.book.Text("audit.former-end", "asker", string(t.Asker), "time", human.FormatSecond(t.Confirmed)))
 	case t.Course == tally.Unconfirmed && t.Word.Says != hotline.TrafficEnded:
 		a.say(w, w.about(t, map[bool]string{false: "no-word", true: "no-word-since"}[t.Again], ""))
 	}
@@ -326,7 +326,7 @@ func (w translator) writeAttacks(out io.Writer, groups []attackGroup) {
 	for _, g := range groups {
 		fmt.Fprintf(out, "\n%s\n", strings.TrimRight(g.Heading+"\n  "+g.Note, " \n"))
 		for _, a := range g.Attacks {
-			fmt.Fprintf(out, "  %s  %s\n", human.Second(a.Began), shortID(a.Case))
+			fmt.Fprintf(out, "  %s  %s\n", human.FormatSecond(a.Began), shortID(a.Case))
 			for _, l := range a.Lines {
 				fmt.Fprintf(out, "    %s\n", w.joinSentences(l.Lead, l.Text, l.Last))
 				if l.Got != "" {

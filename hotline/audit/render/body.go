@@ -95,7 +95,7 @@ func hitLines(book *codebook.Book, hitOrHint any) (lines []string) {
 func formatHitValue(book *codebook.Book, name string, value any) string {
 	switch v := value.(type) {
 	case int64: // only the times have this type
-		return human.Time(hotline.Time(v))
+		return human.FormatTime(hotline.Time(v))
 	case fmt.Stringer:
 		return v.String()
 	case *hotline.HitHint:
@@ -116,7 +116,7 @@ func formatValue(book *codebook.Book, name string, value any) string {
 	case string:
 		return v
 	case hotline.Time:
-		return human.Time(v)
+		return human.FormatTime(v)
 	case uint8:
 		return word(int(v))
 	case []uint16:
@@ -164,17 +164,17 @@ func formatExcerpts(list []hotline.Excerpt) string {
 // formatDutyHistory formats the record of a party's duties that comes with a question: one line for
 // the period, and one for each duty.
 func formatDutyHistory(r *hotline.Record) string {
-	lines := []string{human.Time(r.From) + " to " + human.Time(r.Until)}
+	lines := []string{human.FormatTime(r.From) + " to " + human.FormatTime(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
-		line := fmt.Sprintf("%s %s: due %s", d.Duty, d.Subject.Short(), human.Time(d.Due))
+		line := fmt.Sprintf("%s %s: due %s", d.Duty, d.Subject.Short(), human.FormatTime(d.Due))
 		switch late := d.LateBy(); {
 		case d.Done == 0:
 			line += ", not done"
 		case late > 0:
-			line += fmt.Sprintf(", done %s, %s late", human.Time(d.Done), time.Duration(late)*time.Millisecond)
+			line += fmt.Sprintf(", done %s, %s late", human.FormatTime(d.Done), time.Duration(late)*time.Millisecond)
 		default:
-			line += ", done " + human.Time(d.Done)
+			line += ", done " + human.FormatTime(d.Done)
 		}
 		if d.Reason != "" {
 			line += ", reason given: " + string(d.Reason)

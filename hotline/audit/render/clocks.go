@@ -34,7 +34,7 @@ func (w translator) dateClockDifferences(list []judge.ClockDifference) string {
 	for _, d := range list {
 		all.From, all.Until, all.By = min(all.From, d.From), max(all.Until, d.Until), max(all.By, d.By)
 	}
-	return w.book.Text("audit.lead-clocks", "first", human.Second(all.From), "last", human.Second(all.Until),
+	return w.book.Text("audit.lead-clocks", "first", human.FormatSecond(all.From), "last", human.FormatSecond(all.Until),
 		"span", string(w.renderDuration(all.By)))
 }
 

@@ -393,10 +393,10 @@ func (w translator) describeSelection(s judge.Selection) (list []string) {
 		list = append(list, w.book.Text("audit.only-case", "case", export.AbbreviateCaseKey(s.Case)))
 	}
 	if s.From != 0 {
-		list = append(list, w.book.Text("audit.only-from", "day", human.Day(s.From)))
+		list = append(list, w.book.Text("audit.only-from", "day", human.FormatDay(s.From)))
 	}
 	if s.Until != 0 {
-		list = append(list, w.book.Text("audit.only-until", "day", human.Day(s.Until)))
+		list = append(list, w.book.Text("audit.only-until", "day", human.FormatDay(s.Until)))
 	}
 	return list
 }

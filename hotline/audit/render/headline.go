@@ -192,7 +192,7 @@ func (w translator) floodSentences(floods []judge.Flood) (list []string) {
 	slices.SortStableFunc(floods, func(a, b judge.Flood) int { return cmp.Compare(b.Missed, a.Missed) })
 	for _, f := range floods[:min(len(floods), maxFloods)] {
 		list = append(list, w.book.Text("audit.lead-flood", "party", string(f.Party), "peer", string(f.From),
-			"day", human.Day(f.Began), "status", noIsolates.Replace(w.statusBadge(f.Status).Word),
+			"day", human.FormatDay(f.Began), "status", noIsolates.Replace(w.statusBadge(f.Status).Word),
 			"count", formatCount(f.Peak), "missed", formatCount(f.Missed)))
 	}
 	if more := len(floods) - maxFloods; more > 0 {

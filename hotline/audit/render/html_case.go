@@ -229,7 +229,7 @@ func (p *htmlReport) timeSinceTender(s *judge.Statement, at hotline.Time) render
 func (p *htmlReport) addFirstSight(c *caseTable, row *caseRow, party hotline.Party, detected hotline.Time) {
 	if detected != 0 {
 		c.addLineToPartyCell(row, party,
-			p.tr.translateAuditText("first-sight", "time", human.Day(detected)+" "+timeOfDay(detected)))
+			p.tr.translateAuditText("first-sight", "time", human.FormatDay(detected)+" "+timeOfDay(detected)))
 	}
 }
 
@@ -319,7 +319,7 @@ func (c *caseTable) sortAndLayOut() {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.by, b.by), cmp.Compare(a.order, b.order))
 	})
 	for i, row := range c.Rows {
-		row.NewDay = i == 0 || human.Day(row.Time) != human.Day(c.Rows[i-1].Time)
+		row.NewDay = i == 0 || human.FormatDay(row.Time) != human.FormatDay(c.Rows[i-1].Time)
 		row.Lane = slices.Index(c.Lanes, row.by)
 		for _, party := range c.Lanes {
 			row.Cells = append(row.Cells, row.said[party])

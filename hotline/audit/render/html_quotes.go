@@ -51,8 +51,8 @@ func (p *htmlReport) markRetraction(c *caseTable, x judge.Retraction) {
 		}
 	}
 	if row := c.sent[id]; row != nil && row.by == x.Party {
-		c.addLineToPartyCell(row, x.Party, p.tr.translateAuditText("retracted", "time", human.Second(x.Time)))
-		what = p.tr.book.List([]string{string(p.tr.renderCode("kind", row.kind)), p.tr.book.Isolate(human.Second(row.Time))})
+		c.addLineToPartyCell(row, x.Party, p.tr.translateAuditText("retracted", "time", human.FormatSecond(x.Time)))
+		what = p.tr.book.List([]string{string(p.tr.renderCode("kind", row.kind)), p.tr.book.Isolate(human.FormatSecond(row.Time))})
 	}
 	code := template.HTML(" <code>" + x.Of.Short() + "</code>") //nolint:gosec // hexadecimal digits
 	c.addLineToPartyCell(c.sent[x.ID.String()], x.Party,

@@ -22,7 +22,7 @@ func (w translator) templateFuncs() template.FuncMap {
 		"say": w.translateAuditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
 		"bound": w.renderDurationRoundedUp, "list": w.renderPartyList,
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
-		"date": human.Day, "clock": timeOfDay, "fixed": w.book.Fixed,
+		"date": human.FormatDay, "clock": timeOfDay, "fixed": w.book.Fixed,
 		"label": w.book.Label, "plain": w.renderCode,
 		"delay": w.renderDelay, "notice": escapeCodebookText, "question": w.renderUnprovenTiming,
 		"limit": func(l caveatRow) template.HTML {
@@ -31,7 +31,7 @@ func (w translator) templateFuncs() template.FuncMap {
 		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderLatenessReasons, "outcomes": w.renderOutcomes,
 		"fields":        func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
 		"sentences":     func(list []string) template.HTML { return escapeCodebookText(w.joinSentences(list...)) },
-		"requestBadges": requestBadges, "unknown": unknownParties, "second": human.Second,
+		"requestBadges": requestBadges, "unknown": unknownParties, "second": human.FormatSecond,
 		"shortening": w.describeShortening,
 		"add":        func(a uint64, b int) uint64 { return a + uint64(b) },
 		"witnesses": func(l judge.Log) (list []hotline.Party) {

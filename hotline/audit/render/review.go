@@ -142,7 +142,7 @@ func onTimeCell(g *tally.ReviewCount) string {
 	if g.OnTimePermille == nil {
 		return formatCount(g.InTime)
 	}
-	return fmt.Sprintf("%d (%s)", g.InTime, human.Permille(*g.OnTimePermille))
+	return fmt.Sprintf("%d (%s)", g.InTime, human.FormatPermille(*g.OnTimePermille))
 }
 
 // latenessCell returns the median and the longest delay.
@@ -151,9 +151,9 @@ func latenessCell(g *tally.ReviewCount) string {
 	case g.LongestDelay == 0:
 		return "-"
 	case g.MedianDelay == g.LongestDelay:
-		return human.Duration(g.LongestDelay)
+		return human.FormatDuration(g.LongestDelay)
 	}
-	return fmt.Sprintf("%s, at most %s", human.Duration(g.MedianDelay), human.Duration(g.LongestDelay))
+	return fmt.Sprintf("%s, at most %s", human.FormatDuration(g.MedianDelay), human.FormatDuration(g.LongestDelay))
 }
 
 // reasonsCell lists each signed reason for a missed deadline with its count, or returns "-".

@@ -87,5 +87,5 @@ func shareAndDelayCells(f *tally.Figures) string {
 	if f == nil {
 		return "-\t-\t-"
 	}
-	return fmt.Sprintf("%s\t%s\t%s", human.Permille(f.OnTimePermille), human.Duration(f.Median), f.Tail())
+	return fmt.Sprintf("%s\t%s\t%s", human.FormatPermille(f.OnTimePermille), human.FormatDuration(f.Median), f.Tail())
 }

@@ -21,7 +21,7 @@ func describeWitnesses(l *judge.Log) string {
 	}
 	var list []string
 	for _, w := range l.Witnesses {
-		text := fmt.Sprintf("%s at %s", w.Party, human.Time(hotline.Time(w.Seconds*1000)))
+		text := fmt.Sprintf("%s at %s", w.Party, human.FormatTime(hotline.Time(w.Seconds*1000)))
 		switch {
 		case w.Observer:
 			text += " (observer)"
@@ -31,7 +31,7 @@ func describeWitnesses(l *judge.Log) string {
 		list = append(list, text)
 	}
 	for _, w := range l.Outside {
-		list = append(list, fmt.Sprintf("%s at %s (outside the convention)", w.Name, human.Time(hotline.Time(w.Seconds*1000))))
+		list = append(list, fmt.Sprintf("%s at %s (outside the convention)", w.Name, human.FormatTime(hotline.Time(w.Seconds*1000))))
 	}
 	return fmt.Sprintf("the first %d entries cosigned by %s", l.Cosigned, strings.Join(list, ", "))
 }
@@ -105,7 +105,7 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error 
 // WriteEvent writes one line of the chronology. It skips routine events unless options.All is set.
 func WriteEvent(w io.Writer, e *judge.Event, options TextOptions) {
 	if options.All || !e.Routine {
-		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.Time(e.Time), e.Party, e.Entry,
+		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.FormatTime(e.Time), e.Party, e.Entry,
 			options.statusPrefix(e.Status), e.Text)
 	}
 }
@@ -134,7 +134,7 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 			kind += ", by its own program"
 		}
 		fmt.Fprintf(b, "  %s generation %d, %s: %d entries, %d shown, %d decided again; %s to %s\n",
-			l.Party, l.Generation, kind, l.Size, l.Shown, l.Decided, human.Time(l.First), human.Time(l.Last))
+			l.Party, l.Generation, kind, l.Size, l.Shown, l.Decided, human.FormatTime(l.First), human.FormatTime(l.Last))
 		fmt.Fprintf(b, "      witnesses: %s\n", describeWitnesses(&l))
 		for _, c := range l.Rungs {
 			fmt.Fprintf(b, "      %s climbed rung %s %d times for the duty: %s\n", l.Party, c.Office, c.Count, c.Duty)
@@ -207,17 +207,17 @@ func writeStatement(b *bufio.Writer, s *judge.Statement, options TextOptions) {
 		number, began = "", "issued"
 	}
 	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, options.statusPrefix(s.Status),
-		s.Precedence, s.Kind, s.ID[:12], began, human.Time(s.Tendered))
+		s.Precedence, s.Kind, s.ID[:12], began, human.FormatTime(s.Tendered))
 	switch {
 	case s.Rejected != "":
 		fmt.Fprintf(b, ", not accepted: %s", s.Rejected)
 	case s.Received == 0:
 		fmt.Fprintf(b, ", no receipt")
 	default:
-		fmt.Fprintf(b, ", received %s", human.Time(s.Received))
+		fmt.Fprintf(b, ", received %s", human.FormatTime(s.Received))
 	}
 	if s.Acknowledged != 0 {
-		fmt.Fprintf(b, ", acknowledged %s", human.Time(s.Acknowledged))
+		fmt.Fprintf(b, ", acknowledged %s", human.FormatTime(s.Acknowledged))
 	}
 	fmt.Fprintln(b)
 }

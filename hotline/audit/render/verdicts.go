@@ -14,10 +14,10 @@ import (
 func describeFlood(f *judge.Flood) string {
 	end := "the end of the log"
 	if f.Ended != 0 {
-		end = human.Time(f.Ended)
+		end = human.FormatTime(f.Ended)
 	}
 	return fmt.Sprintf("up to %d statements of %s waited at once, from %s to %s", f.Peak, f.From,
-		human.Time(f.Began), end)
+		human.FormatTime(f.Began), end)
 }
 
 func writeStatementFloods(r *judge.Report, w io.Writer, options TextOptions) {
@@ -31,10 +31,10 @@ func writeStatementFloods(r *judge.Report, w io.Writer, options TextOptions) {
 }
 
 func describeClockDifference(d *judge.ClockDifference) string {
-	text := fmt.Sprintf("between %s and %s the clock of %s was ahead of that of %s, by %s or more", human.Time(d.From),
-		human.Time(d.Until), d.Ahead, d.Behind, human.Duration(d.By))
+	text := fmt.Sprintf("between %s and %s the clock of %s was ahead of that of %s, by %s or more", human.FormatTime(d.From),
+		human.FormatTime(d.Until), d.Ahead, d.Behind, human.FormatDuration(d.By))
 	if d.OfficersEarlier > 0 {
-		text += fmt.Sprintf("; officers of %s signed times up to %s earlier than its entries bear", d.Ahead, human.Duration(d.OfficersEarlier))
+		text += fmt.Sprintf("; officers of %s signed times up to %s earlier than its entries bear", d.Ahead, human.FormatDuration(d.OfficersEarlier))
 	}
 	return text
 }
@@ -120,10 +120,10 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
 	if v.Case != "" {
 		fmt.Fprintf(b, "      case %s\n", v.Case)
 	}
-	fmt.Fprintf(b, "      due %s; %s\n", human.Time(v.Due), DescribeOutcome(v))
+	fmt.Fprintf(b, "      due %s; %s\n", human.FormatTime(v.Due), DescribeOutcome(v))
 	if x := v.Retracted; x != nil {
 		fmt.Fprintf(b, "      statement %s, which did it, was RETRACTED at %s by %s, and nothing stands in its place\n",
-			shortID(x.Statement), human.Time(x.Time), shortID(x.Retraction))
+			shortID(x.Statement), human.FormatTime(x.Time), shortID(x.Retraction))
 	}
 	if v.Unreadable != "" {
 		fmt.Fprintf(b, "      %s says that it could not read a warning by %s in this case, and no readable one is shown\n",
@@ -148,18 +148,18 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
 		fmt.Fprintf(b, "      provable, entry %d of %s: %s\n", v.Entry, v.Log, v.Provable.Words())
 	}
 	if n := v.Notification; n != nil {
-		fmt.Fprintf(b, "      notification, entry %d of %s at %s: %s\n", n.Entry, n.Party, human.Time(n.Time),
+		fmt.Fprintf(b, "      notification, entry %d of %s at %s: %s\n", n.Entry, n.Party, human.FormatTime(n.Time),
 			n.Provable.Words())
 	}
 	if d := v.Clocks; d != nil {
 		other := "no other log that was given timed this duty"
 		if a := v.ByOtherClock; a != nil {
-			other = fmt.Sprintf("by the clock of %s: due %s, %s", a.Party, human.Time(a.Due), describeWaitingPartyView(a))
+			other = fmt.Sprintf("by the clock of %s: due %s, %s", a.Party, human.FormatTime(a.Due), describeWaitingPartyView(a))
 		}
-		fmt.Fprintf(b, "      meanwhile the clock of %s was %s ahead of that of %s; %s\n", d.Ahead, human.Duration(d.By), d.Behind, other)
+		fmt.Fprintf(b, "      meanwhile the clock of %s was %s ahead of that of %s; %s\n", d.Ahead, human.FormatDuration(d.By), d.Behind, other)
 	} else if a := v.Awaited; a != nil && a.Differs {
 		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party,
-			human.Time(a.Due), describeWaitingPartyView(a))
+			human.FormatTime(a.Due), describeWaitingPartyView(a))
 	}
 }
 
@@ -175,11 +175,11 @@ func DescribeOutcome(v *judge.Verdict) string {
 	var text string
 	switch v.Outcome {
 	case judge.InTime:
-		text = fmt.Sprintf("done %s by entry %d: in time", human.Time(v.Ended), v.Entry)
+		text = fmt.Sprintf("done %s by entry %d: in time", human.FormatTime(v.Ended), v.Entry)
 	case judge.DoneLate:
-		text = fmt.Sprintf("done %s by entry %d: %s late", human.Time(v.Ended), v.Entry, human.Duration(v.Late))
+		text = fmt.Sprintf("done %s by entry %d: %s late", human.FormatTime(v.Ended), v.Entry, human.FormatDuration(v.Late))
 		if v.Automatic {
-			text = fmt.Sprintf("no officer released it: sent automatically %s", human.Time(v.Ended))
+			text = fmt.Sprintf("no officer released it: sent automatically %s", human.FormatTime(v.Ended))
 		}
 	case judge.NotDone:
 		text = "not done by the end of the log"
@@ -187,11 +187,11 @@ func DescribeOutcome(v *judge.Verdict) string {
 		text = "running at the end of the log"
 	case judge.Withdrawn:
 		text = fmt.Sprintf("withdrawn %s by entry %d, which takes back the statement that opened it",
-			human.Time(v.Ended), v.Entry)
+			human.FormatTime(v.Ended), v.Entry)
 	case judge.Lifted:
-		text = fmt.Sprintf("ended %s: the convention has no party left to which it is owed", human.Time(v.Ended))
+		text = fmt.Sprintf("ended %s: the convention has no party left to which it is owed", human.FormatTime(v.Ended))
 		if v.Class >= hotline.DutyLineAnswered {
-			text = fmt.Sprintf("ended %s: the convention knows it no more", human.Time(v.Ended))
+			text = fmt.Sprintf("ended %s: the convention knows it no more", human.FormatTime(v.Ended))
 		}
 	case judge.Hidden:
 		text = "whether it was done is not shown"
@@ -224,7 +224,7 @@ func writeTimeBoundsSummary(r *judge.Report, b *bufio.Writer) {
 	w := &r.Provable
 	fmt.Fprintf(b, "\nNotifications: %d", w.Notifications)
 	if n := w.Bounded(); n > 0 {
-		fmt.Fprintf(b, ", %d with a bounded provable interval; its median width is %s", n, human.Duration(w.Median))
+		fmt.Fprintf(b, ", %d with a bounded provable interval; its median width is %s", n, human.FormatDuration(w.Median))
 	}
 	if w.Unbounded > 0 {
 		fmt.Fprintf(b, "; %d unbounded: no signature of another party bounds one end", w.Unbounded)

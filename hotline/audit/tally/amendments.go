@@ -34,7 +34,7 @@ func ChangesOf(a *Amendment, b *codebook.Book) []string {
 	if a.next == nil || b.Language() == codebook.English {
 		return a.Changes
 	}
-	return articles.Changes(b, a.previous, a.next)
+	return articles.ChangedArticles(b, a.previous, a.next)
 }
 
 // RelaxedBy returns the deadlines that a has lengthened or abolished, unless a was read from JSON.
@@ -114,9 +114,9 @@ func (c *conductCounter) countAmendments() {
 }
 
 func describeAmendment(previous, next *hotline.SignedConvention, signers []hotline.Party) Amendment {
-	a := Amendment{Version: next.Version, From: human.Day(next.ValidFrom), Signers: signers,
+	a := Amendment{Version: next.Version, From: human.FormatDay(next.ValidFrom), Signers: signers,
 		previous: &previous.Convention, next: &next.Convention}
-	a.Changes = articles.Changes(codebook.Open(codebook.English), a.previous, a.next)
+	a.Changes = articles.ChangedArticles(codebook.Open(codebook.English), a.previous, a.next)
 	deciders, _ := previous.Deciders(a.next)
 	for _, m := range previous.Parties {
 		p := m.Party

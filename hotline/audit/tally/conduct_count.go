@@ -533,10 +533,10 @@ func reachOfExports(r *judge.Report) []Reach {
 			x.Entries, x.Until, x.Partial, generation = 0, "", !full, l.Generation
 		}
 		if full || x.Partial {
-			x.Entries, x.Until = max(x.Entries, l.Size), max(x.Until, human.Second(l.Last))
+			x.Entries, x.Until = max(x.Entries, l.Size), max(x.Until, human.FormatSecond(l.Last))
 		}
 		if !full {
-			x.PartUntil = max(x.PartUntil, human.Second(l.Last))
+			x.PartUntil = max(x.PartUntil, human.FormatSecond(l.Last))
 		}
 	}
 	for i := range list {

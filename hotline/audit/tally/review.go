@@ -157,7 +157,7 @@ type reviewCounter struct {
 func NewReviewCounter(r *judge.Report, from, until hotline.Time) (*reviewCounter, error) {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
 		delays: percentile.NewDelays(r.TempDir()), whole: map[hotline.Party]bool{},
-		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
+		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.FormatDay(from), To: human.FormatDay(until),
 			Parties: logCoverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
@@ -340,7 +340,7 @@ func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) C
 		return Coverage{Party: p, Shown: ShownWhole}
 	}
 	if last < until {
-		c.Until, c.SoFar = human.Day(last), begins && !broken && lastFull == last && last >= from
+		c.Until, c.SoFar = human.FormatDay(last), begins && !broken && lastFull == last && last >= from
 	}
 	return c
 }

@@ -70,7 +70,7 @@ func (g *ReviewCount) Percent() string {
 	if g.OnTimePermille == nil {
 		return ""
 	}
-	return human.Permille(*g.OnTimePermille)
+	return human.FormatPermille(*g.OnTimePermille)
 }
 
 // Name returns the duty's name for display, marked as provisional if only the waiting party's log
@@ -87,7 +87,7 @@ func (f *Figures) Tail() string {
 	if f.Percentile95 == nil {
 		return "-"
 	}
-	return human.Duration(*f.Percentile95)
+	return human.FormatDuration(*f.Percentile95)
 }
 
 // Words formats the share of answered line tests as a percentage, or returns "-" if there is none.
@@ -95,7 +95,7 @@ func (l *LineCount) Words() string {
 	if l.Availability == nil {
 		return "-"
 	}
-	return human.Permille(*l.Availability)
+	return human.FormatPermille(*l.Availability)
 }
 
 // StatusPart lets other packages name statusPart. That type keeps its unexported name because the

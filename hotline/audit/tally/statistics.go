@@ -140,7 +140,7 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 	} else {
 		first, last = cmp.Or(period.From, period.Until-1), cmp.Or(period.Until, period.From+1)-1
 	}
-	s.From, s.To = human.Day(first), human.Day(last)
+	s.From, s.To = human.FormatDay(first), human.FormatDay(last)
 	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, addLineTestCounts} {
 		if err := count(r, s); err != nil {
 			return nil, err

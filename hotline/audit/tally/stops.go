@@ -133,7 +133,7 @@ func countStops(r *judge.Report, covered []Coverage, from, until hotline.Time) (
 		}
 	}
 	s := periods[0]
-	s.BeforeFrom = human.Day(before)
+	s.BeforeFrom = human.FormatDay(before)
 	for i, earlier := range periods[1].Parties {
 		s.Parties[i].Before = earlier.Period
 	}

@@ -67,8 +67,8 @@ func unlinkSource(text []byte) []byte {
 	return sourceLink().ReplaceAll(text, []byte("$1 (in the source: `$2`)"))
 }
 
-// Write writes the set into dir.
-func Write(dir string) error {
+// WriteHandbook writes the set into dir.
+func WriteHandbook(dir string) error {
 	list, err := names()
 	if err != nil {
 		return err
@@ -92,8 +92,8 @@ func Write(dir string) error {
 // policy allows no script. A drawing has its colours for light and dark in its own style element.
 const policy = "default-src 'none'; img-src 'self'; style-src 'self' 'unsafe-inline'; frame-ancestors 'none'"
 
-// Serve answers with the file of the set that the request's path value "file" names.
-func Serve(w http.ResponseWriter, r *http.Request) {
+// ServeHandbook answers with the file of the set that the request's path value "file" names.
+func ServeHandbook(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("file")
 	content, err := read(name)
 	if err != nil {

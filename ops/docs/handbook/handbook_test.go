@@ -14,7 +14,7 @@ import (
 // set, and to a section that exists.
 func TestNoLinkOfTheInstalledManualsIsDead(t *testing.T) {
 	dir := t.TempDir()
-	if err := Write(dir); err != nil {
+	if err := WriteHandbook(dir); err != nil {
 		t.Fatal(err)
 	}
 	for pattern, link := range map[string]*regexp.Regexp{
@@ -62,7 +62,7 @@ func TestHelpServesOnlyTheManuals(t *testing.T) {
 	} {
 		r, w := httptest.NewRequest(http.MethodGet, "/", nil), httptest.NewRecorder()
 		r.SetPathValue("file", name)
-		Serve(w, r)
+		ServeHandbook(w, r)
 		if found := w.Code == http.StatusOK; found != (want != "") || !strings.HasPrefix(w.Header().Get("Content-Type"), want) {
 			t.Errorf("%q: status %d, type %s, want %q", name, w.Code, w.Header().Get("Content-Type"), want)
 		}

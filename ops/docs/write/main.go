@@ -13,7 +13,7 @@ func main() {
 	if len(os.Args) != 2 {
 		log.Fatal("usage: write DIR")
 	}
-	if err := handbook.Write(os.Args[1]); err != nil {
+	if err := handbook.WriteHandbook(os.Args[1]); err != nil {
 		log.Fatal(err)
 	}
 }

@@ -166,7 +166,7 @@ func (b *builder) add(entry string, forces bool) error {
 	}
 	list, err := strict.Networks(entry)
 	if err != nil { // most entries are not defanged, and undoing that is slow
-		entry = defang.Undo(entry)
+		entry = defang.Refang(entry)
 		list, err = strict.Networks(entry)
 	}
 	for _, p := range list {

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/ops/input/strict"
 )
 
-// Date returns the date of a text that [strict.Time] reads as 00:00 because it names no time of
+// DateOnly returns the date of a text that [strict.Time] reads as 00:00 because it names no time of
 // day. For any other text it returns "".
-func Date(text string) string {
+func DateOnly(text string) string {
 	t, _, err := strict.Time(text)
 	if err != nil || strings.Contains(text, ":") {
 		return ""

@@ -39,8 +39,8 @@ var spellings = []struct {
 	{lazy.Regexp(`\b\\\.\b`), ".", `\.`},
 }
 
-// Undo returns text with its defanged addresses, names and URLs in their usual form.
-func Undo(text string) string {
+// Refang returns text with its defanged addresses, names and URLs in their usual form.
+func Refang(text string) string {
 	if !mayBeDefanged(text) {
 		return text
 	}
@@ -84,7 +84,7 @@ var widen = strings.NewReplacer(
 	"ftp", "f[tx]p",
 )
 
-// Pattern returns a regular expression that finds a value, however it is defanged and in any case.
-func Pattern(value string) (*regexp.Regexp, error) {
+// DefangedPattern returns a regular expression that finds a value, however it is defanged and in any case.
+func DefangedPattern(value string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?i)" + widen.Replace(regexp.QuoteMeta(value)))
 }

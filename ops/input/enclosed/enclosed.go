@@ -17,7 +17,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/hotline/chain"
 )
 
 const (
@@ -51,7 +51,7 @@ type Content struct {
 
 // Read returns the content of a file. A file that cannot be read has that error as its fault.
 func Read(name string) Content {
-	raw, err := ceremony.ReadFile(name, MaxFile)
+	raw, err := chain.ReadFile(name, MaxFile)
 	if err != nil {
 		return Content{Faults: []error{err}}
 	}

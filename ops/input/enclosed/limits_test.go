@@ -52,7 +52,7 @@ func TestWorkIsLimited(t *testing.T) {
 	} {
 		path := fileOf(t, c.file)
 		var got Content
-		greedy.Within(t, c.name, func() { got = Read(path) })
+		greedy.AllocatesWithin(t, c.name, func() { got = Read(path) })
 		if !strings.Contains(fmt.Sprint(got.Faults), c.want) {
 			t.Errorf("%s: faults %.300v, want %q", c.name, got.Faults, c.want)
 		}

@@ -19,7 +19,7 @@ func Single(a netip.Addr) netip.Prefix {
 // Parse reads an address, an address with a port, or a network, also if it is defanged.
 // Any other text gives an invalid prefix.
 func Parse(text string) (net netip.Prefix, port uint16) {
-	text = defang.Undo(strings.TrimSpace(text))
+	text = defang.Refang(strings.TrimSpace(text))
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
 		return Single(a), 0
 	}
@@ -43,7 +43,7 @@ func Of(hostOrURL string) netip.Prefix {
 	if net, _ := Parse(hostOrURL); net.IsValid() {
 		return net
 	}
-	hostOrURL = defang.Undo(strings.TrimSpace(hostOrURL))
+	hostOrURL = defang.Refang(strings.TrimSpace(hostOrURL))
 	if _, rest, ok := strings.Cut(hostOrURL, "://"); ok {
 		hostOrURL = rest
 	}
@@ -71,7 +71,7 @@ func Plain(value string) string {
 	if p, port := Parse(value); p.IsSingleIP() && port == 0 {
 		return Text(p)
 	}
-	return strings.ToLower(defang.Undo(strings.TrimSpace(value)))
+	return strings.ToLower(defang.Refang(strings.TrimSpace(value)))
 }
 
 // WithoutPort returns the address in address:port, and any other word as it is.
@@ -94,7 +94,7 @@ var leadingZeros = lazy.Regexp(`(^|\.)0+(\d)`)
 func Replace(text, with string, hide func(netip.Addr) bool) string {
 	replace := func(match string) string {
 		// A colon may join an IPv6 address to a label before it or a port after it.
-		plain := leadingZeros().ReplaceAllString(defang.Undo(match), "$1$2")
+		plain := leadingZeros().ReplaceAllString(defang.Refang(match), "$1$2")
 		_, unlabelled, _ := strings.Cut(plain, ":")
 		for _, s := range []string{plain, unlabelled} {
 			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {

@@ -22,7 +22,7 @@ func In(text string) []netip.Addr {
 			return []netip.Addr{p.Addr()}
 		}
 	}
-	text = defang.Undo(text)
+	text = defang.Refang(text)
 	return append(in4(text, "."), in6(text)...)
 }
 

@@ -12,9 +12,9 @@ import (
 	"strings"
 )
 
-// Parse is like tls.X509KeyPair, but takes the certificates in any order, and its errors say what
+// KeyPair is like tls.X509KeyPair, but takes the certificates in any order, and its errors say what
 // is wrong with the files.
-func Parse(chain, key []byte) (*tls.Certificate, error) {
+func KeyPair(chain, key []byte) (*tls.Certificate, error) {
 	certificates, err := certificatesIn(chain)
 	if err != nil {
 		return nil, err

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Table holds networks, each with the parties that list it. Its zero value is empty. It is safe for
+// Networks holds networks, each with the parties that list it. Its zero value is empty. It is safe for
 // concurrent use once nothing is added any more. Callers unmap IPv4 addresses, and drop zones.
-type Table struct {
+type Networks struct {
 	trie trie // nil while the table is empty
 }
 
@@ -39,7 +39,7 @@ func newTrie() trie { return new(bart.Table[string]) }
 
 // Add records that parties list a network, and reports whether the table has changed. Without
 // parties it records only the network.
-func (t *Table) Add(network netip.Prefix, parties ...hotline.Party) (changed bool) {
+func (t *Networks) Add(network netip.Prefix, parties ...hotline.Party) (changed bool) {
 	if t.trie == nil {
 		t.trie = newTrie()
 	}
@@ -53,7 +53,7 @@ func (t *Table) Add(network netip.Prefix, parties ...hotline.Party) (changed boo
 }
 
 // Len returns the number of different networks.
-func (t *Table) Len() int {
+func (t *Networks) Len() int {
 	if t.trie == nil {
 		return 0
 	}
@@ -61,17 +61,17 @@ func (t *Table) Len() int {
 }
 
 // Contains reports whether an address lies in any network.
-func (t *Table) Contains(addr netip.Addr) bool {
+func (t *Networks) Contains(addr netip.Addr) bool {
 	return t.trie != nil && addr.IsValid() && t.trie.Contains(addr)
 }
 
 // Overlaps reports whether any address of a network lies in a network of the table.
-func (t *Table) Overlaps(network netip.Prefix) bool {
+func (t *Networks) Overlaps(network netip.Prefix) bool {
 	return t.trie != nil && t.trie.OverlapsPrefix(network)
 }
 
 // Within returns the parts of a network that each party lists. They may overlap.
-func (t *Table) Within(network netip.Prefix) map[hotline.Party][]netip.Prefix {
+func (t *Networks) Within(network netip.Prefix) map[hotline.Party][]netip.Prefix {
 	if !t.Overlaps(network) {
 		return nil
 	}
@@ -92,10 +92,10 @@ func (t *Table) Within(network netip.Prefix) map[hotline.Party][]netip.Prefix {
 
 // Parties returns the parties that list an address, sorted. A narrower network does not beat a
 // wider one, or any party could take another's addresses by listing them singly.
-func (t *Table) Parties(addr netip.Addr) []hotline.Party { return split(t.Codes(addr)) }
+func (t *Networks) Parties(addr netip.Addr) []hotline.Party { return split(t.Codes(addr)) }
 
-// Codes returns the result of [Table.Parties] as one text with spaces, which can be a map's key.
-func (t *Table) Codes(addr netip.Addr) string {
+// Codes returns the result of [Networks.Parties] as one text with spaces, which can be a map's key.
+func (t *Networks) Codes(addr netip.Addr) string {
 	if !t.Contains(addr) {
 		return "" // before the loop's variables are allocated: most addresses of a feed end here
 	}
@@ -107,7 +107,7 @@ func (t *Table) Codes(addr netip.Addr) string {
 }
 
 // All yields the networks in order, each with its parties.
-func (t *Table) All() iter.Seq2[netip.Prefix, []hotline.Party] {
+func (t *Networks) All() iter.Seq2[netip.Prefix, []hotline.Party] {
 	return func(yield func(netip.Prefix, []hotline.Party) bool) {
 		if t.trie == nil {
 			return

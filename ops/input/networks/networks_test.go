@@ -10,7 +10,7 @@ import (
 
 // Promise: an address belongs to every party that lists it, however narrow another's network is.
 func TestEveryListingPartyIsNamed(t *testing.T) {
-	var table networks.Table
+	var table networks.Networks
 	network := netip.MustParsePrefix
 	if table.Len() != 0 || table.Overlaps(network("0.0.0.0/0")) || table.Parties(netip.IPv6Loopback()) != nil {
 		t.Error("the zero table is not empty")

@@ -111,7 +111,7 @@ type NetworkClaim struct {
 
 // CompareClaims sets the widest networks and the overlaps of each claim.
 func CompareClaims(claims map[hotline.Party]*NetworkClaim) {
-	var all networks.Table
+	var all networks.Networks
 	overlaps := map[hotline.Party]map[hotline.Party]bool{}
 	for party, c := range claims {
 		overlaps[party] = map[hotline.Party]bool{}

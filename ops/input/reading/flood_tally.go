@@ -67,7 +67,7 @@ func (l *Flood) Tally(t TargetChoice) (*Tally, error) {
 	if len(t.Chosen) == 0 && !t.Server.IsValid() {
 		return nil, ErrNoTarget
 	}
-	var chosen networks.Table
+	var chosen networks.Networks
 	for _, network := range t.Chosen {
 		chosen.Add(network)
 	}

@@ -171,7 +171,7 @@ func TestStreamLimits(t *testing.T) {
 		"half packed":   {strings.NewReader(packed[:len(packed)/2]), split.ErrDamaged},
 		"ZIP":           {strings.NewReader(string(greedy.ZIP(1, ".log", nil))), split.ErrNotText},
 	} {
-		greedy.Within(t, name, func() {
+		greedy.AllocatesWithin(t, name, func() {
 			if _, _, err := streamOf(t.Context(), c.log); !errors.Is(err, c.want) {
 				t.Errorf("%s: got %v, want %v", name, err, c.want)
 			}

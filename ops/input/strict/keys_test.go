@@ -39,7 +39,7 @@ func TestWorkIsLimited(t *testing.T) {
 			} `toml:"row"`
 		}
 		var err error
-		greedy.Within(t, c.name, func() { _, err = strict.Read([]byte(c.text), 8<<20, &into) })
+		greedy.AllocatesWithin(t, c.name, func() { _, err = strict.Read([]byte(c.text), 8<<20, &into) })
 		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: %.300v, want %q", c.name, err, c.want)
 		}

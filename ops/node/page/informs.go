@@ -13,4 +13,6 @@ func (p *Pager) Informs(channel string) bool {
 	return l != nil && l.informs
 }
 
-func onlyInforms(c *config.Page) bool { return kinds.Informs(c.Kind) || request.IsChat(c.Preset) }
+func onlyInforms(c *config.Page) bool {
+	return kinds.KindInforms(c.Kind) || request.IsChatPreset(c.Preset)
+}

@@ -145,7 +145,7 @@ func clientTLSConfig(c *config.Page, trust *certificates) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	cert, err := keypair.Parse([]byte(text), []byte(text))
+	cert, err := keypair.KeyPair([]byte(text), []byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
 	}

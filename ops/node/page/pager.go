@@ -275,7 +275,7 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, releaseSlo
 	p.wg.Go(func() {
 		defer releaseSlot()
 		defer cancel()
-		answer <- contain.Panic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
+		answer <- contain.ContainPanic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
 	})
 	var err error
 	select {

@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -62,7 +61,7 @@ func (n *Notice) withRemarks(b *codebook.Book, text string) string {
 	if n.LogAhead {
 		add(strings.TrimRight(b.Text("attention.act-now"), ".。"))
 	} else {
-		add(prose.Age(b, n.Age))
+		add(codebook.Age(b, n.Age))
 	}
 	return text
 }

@@ -32,7 +32,7 @@ const (
 // telephone calls officers through a SIP exchange. A page is delivered if the call is answered.
 type telephone struct {
 	oneShot
-	exchange call.Exchange
+	exchange call.SIPExchange
 
 	mu       sync.Mutex
 	calls    map[string]*sharedCall // in progress, by number
@@ -82,7 +82,7 @@ type notReachedError struct{ error }
 func (e notReachedError) Unwrap() error { return e.error }
 
 // Rang reports whether a telephone rang, and was not answered.
-func (e notReachedError) Rang() bool { return call.Missed(e.error) }
+func (e notReachedError) Rang() bool { return call.MissedCall(e.error) }
 
 // isNotReached reports whether an attempt failed although its channel works.
 func isNotReached(err error) bool {
@@ -92,7 +92,7 @@ func isNotReached(err error) bool {
 
 func newTelephone(c *config.Page, trust *certificates) (t *telephone, err error) {
 	t = &telephone{calls: map[string]*sharedCall{}, answered: map[string]string{}, refusals: map[string]refusal{},
-		exchange: call.Exchange{Server: c.Server, Transport: c.Transport, User: c.User,
+		exchange: call.SIPExchange{Server: c.Server, Transport: c.Transport, User: c.User,
 			Timeout: c.AttemptTimeout(), Ring: cmp.Or(c.Ring.Duration, config.DefaultRing)}}
 	if t.exchange.From, err = c.NormalizeAddress(cmp.Or(c.From, c.User, "hotline")); err != nil {
 		return nil, fmt.Errorf("from: %w", err)
@@ -130,7 +130,7 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	var wg sync.WaitGroup
 	for i, number := range numbers {
 		wg.Go(func() {
-			errs[i] = contain.Panic(func() error { return t.callIfDue(ctx, n, number) })
+			errs[i] = contain.ContainPanic(func() error { return t.callIfDue(ctx, n, number) })
 		})
 	}
 	wg.Wait()
@@ -147,13 +147,13 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	}
 	for _, r := range n.recipients {
 		// A refused password blames no address: only this process can show that its own works.
-		if i := slices.Index(numbers, r.address); call.Refused(errs[i]) && !errors.Is(err, call.ErrPassword) {
+		if i := slices.Index(numbers, r.address); call.RefusedCall(errs[i]) && !errors.Is(err, call.ErrPassword) {
 			errs[i] = n.refusedAddress(r, pausedError{errs[i], func() { t.endPause(r.address) }})
 		}
 	}
 	err = errors.Join(errs...)
 	// The exchange has its own timeout, so ctx expires only after a wait for other pages' calls.
-	isFault := func(e error) bool { return e != nil && e != ctx.Err() && e != errCalledOnce && !call.Missed(e) }
+	isFault := func(e error) bool { return e != nil && e != ctx.Err() && e != errCalledOnce && !call.MissedCall(e) }
 	if err != nil && !slices.ContainsFunc(errs, isFault) {
 		return notReachedError{err}
 	}
@@ -216,7 +216,7 @@ func (t *telephone) callOrJoin(ctx context.Context, n *Notice, number string) er
 			return c.err
 		}
 		if !outranks && c.notice == n {
-			sleep.For(ctx, redialPause) // the more urgent page calls first
+			sleep.Sleep(ctx, redialPause) // the more urgent page calls first
 		}
 	}
 	return ctx.Err()
@@ -236,10 +236,10 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 			return err
 		}
 		// After a panic the call must still be marked as done, or the number would stay busy.
-		return contain.Panic(func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) })
+		return contain.ContainPanic(func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) })
 	}
 	c.err = t.unlessRefused(n, number, dial)
-	if call.Missed(c.err) && (n.isUrgent() || n.Event == Test) && sleep.For(ctx, redialPause) {
+	if call.MissedCall(c.err) && (n.isUrgent() || n.Event == Test) && sleep.Sleep(ctx, redialPause) {
 		c.err = t.unlessRefused(n, number, dial)
 	}
 	c.abandoned = c.err != nil && ctx.Err() != nil

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/prose"
 )
 
-// Unfinished returns our newest admission of each adviser, if it says that not all statements fit.
-func Unfinished(f *casefile.File, self hotline.Party) (list []*casefile.Statement) {
+// UnfinishedAdmissions returns our newest admission of each adviser, if it says that not all statements fit.
+func UnfinishedAdmissions(f *casefile.File, self hotline.Party) (list []*casefile.Statement) {
 	seen := map[hotline.Party]bool{}
 	for _, x := range slices.Backward(f.Statements) {
 		a, ok := x.Body.(*hotline.Admission)
@@ -26,10 +26,10 @@ func Unfinished(f *casefile.File, self hotline.Party) (list []*casefile.Statemen
 	return list
 }
 
-// Withheld returns the answers to "withhold" with which the rest of a case follows our admissions
+// WithheldFromAdviser returns the answers to "withhold" with which the rest of a case follows our admissions
 // of an adviser. No admission records what its author chose, so this errs towards withholding: the
 // text goes only if the newest admission that withheld anything has shown some.
-func Withheld(f *casefile.File, self, adviser hotline.Party) []string {
+func WithheldFromAdviser(f *casefile.File, self, adviser hotline.Party) []string {
 	observations := []string{hotline.PartObservations.String()}
 	for _, x := range slices.Backward(f.Statements) {
 		a, ok := x.Body.(*hotline.Admission)

@@ -1,7 +1,7 @@
 // Package agent holds an officer's unlocked key in a background process for a limited time (a
 // sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
 // it. Requests and replies are lines of JSON on a socket that only the officer can reach. On
-// Windows a named pipe takes its place. A key that no agent holds is locked by way of [Held].
+// Windows a named pipe takes its place. A key that no agent holds is locked by way of [HeldKey].
 package agent
 
 import (
@@ -183,24 +183,24 @@ func isCertificateVerifyPayload(toSign []byte) bool {
 	return bytes.HasPrefix(toSign, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
 
-// Key is a key in an agent. It implements keys.Signer.
-type Key struct {
+// AgentKey is a key in an agent. It implements keys.Signer.
+type AgentKey struct {
 	public keys.Public
 	mu     sync.Mutex // serializes the requests
 	conn   net.Conn
 	lines  *bufio.Scanner
 	// Local is the key that the officer has unlocked again in this process. If set, it signs
 	// instead of the agent.
-	Local atomic.Pointer[Held]
+	Local atomic.Pointer[HeldKey]
 }
 
 // DialSigner connects to the agent of a home directory.
-func DialSigner(home string) (*Key, error) {
+func DialSigner(home string) (*AgentKey, error) {
 	conn, err := dial(filepath.Join(home, agentDir, agentName))
 	if err != nil {
 		return nil, err
 	}
-	k := &Key{conn: conn, lines: bufio.NewScanner(conn)}
+	k := &AgentKey{conn: conn, lines: bufio.NewScanner(conn)}
 	k.lines.Buffer(nil, maxLineBytes)
 	reply, err := k.callAgent(agentRequest{})
 	if err == nil {
@@ -213,7 +213,7 @@ func DialSigner(home string) (*Key, error) {
 	return k, nil
 }
 
-func (k *Key) callAgent(r agentRequest) (*agentReply, error) {
+func (k *AgentKey) callAgent(r agentRequest) (*agentReply, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var reply agentReply
@@ -231,10 +231,10 @@ func (k *Key) callAgent(r agentRequest) (*agentReply, error) {
 	return &reply, nil
 }
 
-func (k *Key) Public() keys.Public { return k.public }
+func (k *AgentKey) Public() keys.Public { return k.public }
 
 // Sign returns the agent's signature, or that of the key that this process has opened again.
-func (k *Key) Sign(msg []byte) ([]byte, error) {
+func (k *AgentKey) Sign(msg []byte) ([]byte, error) {
 	if local := k.Local.Load(); local != nil {
 		return local.Sign(msg)
 	}
@@ -249,7 +249,7 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 }
 
 // IsLocked reports whether the next statement needs the passphrase.
-func (k *Key) IsLocked() bool {
+func (k *AgentKey) IsLocked() bool {
 	if local := k.Local.Load(); local != nil {
 		return local.IsLocked()
 	}
@@ -258,7 +258,7 @@ func (k *Key) IsLocked() bool {
 }
 
 // Close ends the connection. The agent continues.
-func (k *Key) Close() error { return k.conn.Close() }
+func (k *AgentKey) Close() error { return k.conn.Close() }
 
 // StopSigning locks the key of a home directory, in its agent and in each running command or desk.
 // It reports whether an agent held the key. After an error, the key may still be unlocked.
@@ -267,13 +267,13 @@ func StopSigning(home string) (wasUnlocked bool, _ error) {
 		return false, nil
 	}
 	wasUnlocked, err := lockAgent(home)
-	return wasUnlocked, errors.Join(err, NewMark(home).remove())
+	return wasUnlocked, errors.Join(err, NewLockMark(home).remove())
 }
 
 // mayHaveUnlockedKey keeps a lock from making files in a folder that is no officer's.
-func mayHaveUnlockedKey(home string) bool {
+func mayHaveUnlockedKey(homeDir string) bool {
 	exists := func(name string) bool {
-		_, err := os.Lstat(filepath.Join(home, name))
+		_, err := os.Lstat(filepath.Join(homeDir, name))
 		return !errors.Is(err, os.ErrNotExist)
 	}
 	return exists(agentDir) || exists(profile.SettingsFile)

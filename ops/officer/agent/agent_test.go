@@ -126,7 +126,7 @@ func TestAgentEndsAtItsLimits(t *testing.T) {
 		t.Fatal(err)
 	}
 	home, _ := holding(t, key, time.Hour)
-	var commands []*Key
+	var commands []*AgentKey
 	for range agentClients {
 		k, err := DialSigner(home)
 		if err != nil {

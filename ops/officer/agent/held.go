@@ -8,12 +8,12 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// Held is a key that a command holds in its own process, such as one in a token. It locks as a key
-// in an agent does, by way of a [Mark].
-type Held struct {
+// HeldKey is a key that a command holds in its own process, such as one in a token. It locks as a key
+// in an agent does, by way of a [LockMark].
+type HeldKey struct {
 	key     keys.Signer
-	mark    *Mark
-	period  time.Duration // of each sitting; 0 if only a lock or [Held.Limit] ends it
+	mark    *LockMark
+	period  time.Duration // of each sitting; 0 if only a lock or [HeldKey.Limit] ends it
 	sitting atomic.Pointer[sitting]
 }
 
@@ -25,19 +25,19 @@ type sitting struct {
 
 // Hold returns key, unlocked until the next lock. A period other than 0 also limits that time. An
 // error means that no lock reaches the key, which is returned all the same.
-func Hold(home string, key keys.Signer, period time.Duration) (*Held, error) {
-	h := &Held{key: key, mark: NewMark(home), period: period}
+func Hold(home string, key keys.Signer, period time.Duration) (*HeldKey, error) {
+	h := &HeldKey{key: key, mark: NewLockMark(home), period: period}
 	h.beginSitting()
 	return h, h.mark.Renew()
 }
 
 // Unlock begins a new sitting. The caller has checked the passphrase or PIN.
-func (h *Held) Unlock() {
+func (h *HeldKey) Unlock() {
 	h.beginSitting()
 	_ = h.mark.Renew() // an officer must be able to sign, and a lock reports this fault itself
 }
 
-func (h *Held) beginSitting() {
+func (h *HeldKey) beginSitting() {
 	s := &sitting{since: wallClock()}
 	if h.period > 0 {
 		s.until = s.since.Add(h.period)
@@ -46,7 +46,7 @@ func (h *Held) beginSitting() {
 }
 
 // Limit ends the current sitting a period after it began. A period of 0 ends it now.
-func (h *Held) Limit(period time.Duration) {
+func (h *HeldKey) Limit(period time.Duration) {
 	s := *h.sitting.Load()
 	if s.until = s.since.Add(period); period == 0 {
 		s.until = time.Unix(0, 0) // even if the clock is set back
@@ -55,16 +55,16 @@ func (h *Held) Limit(period time.Duration) {
 }
 
 // IsLocked reports whether the next statement needs the passphrase or PIN.
-func (h *Held) IsLocked() bool {
+func (h *HeldKey) IsLocked() bool {
 	until := h.sitting.Load().until
 	expired := !until.IsZero() && wallClock().After(until)
 	return expired || h.mark.IsRemoved()
 }
 
-func (h *Held) Public() keys.Public { return h.key.Public() }
+func (h *HeldKey) Public() keys.Public { return h.key.Public() }
 
 // Sign signs msg. A locked key signs only TLS handshakes, so that a watch keeps ringing.
-func (h *Held) Sign(msg []byte) ([]byte, error) {
+func (h *HeldKey) Sign(msg []byte) ([]byte, error) {
 	if !isCertificateVerifyPayload(msg) && h.IsLocked() {
 		return nil, locked("the sitting is over")
 	}
@@ -72,7 +72,7 @@ func (h *Held) Sign(msg []byte) ([]byte, error) {
 }
 
 // Close lets go of a key in a token.
-func (h *Held) Close() error {
+func (h *HeldKey) Close() error {
 	if inToken, ok := h.key.(io.Closer); ok {
 		return inToken.Close()
 	}

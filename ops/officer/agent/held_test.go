@@ -21,21 +21,21 @@ func TestHeldKeyLocks(t *testing.T) {
 	}
 	statement := []byte("\x84statement")
 	handshake := []byte(strings.Repeat(" ", 64) + "TLS 1.3, client CertificateVerify\x00hash")
-	for name, lock := range map[string]func(home string, h *Held) error{
-		"hotline lock": func(home string, _ *Held) error {
+	for name, lock := range map[string]func(home string, h *HeldKey) error{
+		"hotline lock": func(home string, _ *HeldKey) error {
 			_, err := StopSigning(home)
 			return err
 		},
-		"the end of the sitting": func(_ string, h *Held) error {
+		"the end of the sitting": func(_ string, h *HeldKey) error {
 			s := h.sitting.Load()
 			s.until = s.until.Add(-2 * time.Hour)
 			return nil
 		},
-		"a watch without a sitting": func(_ string, h *Held) error {
+		"a watch without a sitting": func(_ string, h *HeldKey) error {
 			h.Limit(0)
 			return nil
 		},
-		"the end of a watch's sitting": func(_ string, h *Held) error {
+		"the end of a watch's sitting": func(_ string, h *HeldKey) error {
 			if h.Limit(time.Minute); h.IsLocked() {
 				return errors.New("the key is locked before its time")
 			}

@@ -13,18 +13,20 @@ import (
 // the next lock. It is hidden, because installing an officer's folder skips hidden files.
 const markName = ".unlocked"
 
-// Mark tells a process that holds a key itself whether [StopSigning] has run since the key was
+// LockMark tells a process that holds a key itself whether [StopSigning] has run since the key was
 // unlocked. That keeps a passer-by from signing. It does not stop a program of the same user.
-type Mark struct {
+type LockMark struct {
 	path string
 	seen atomic.Pointer[[]byte]
 }
 
-// NewMark returns the mark of a home directory. It counts as removed until [Mark.Renew].
-func NewMark(home string) *Mark { return &Mark{path: filepath.Join(home, agentDir, markName)} }
+// NewLockMark returns the mark of a home directory. It counts as removed until [LockMark.Renew].
+func NewLockMark(home string) *LockMark {
+	return &LockMark{path: filepath.Join(home, agentDir, markName)}
+}
 
 // Renew notes that the key is unlocked now. After an error, no lock reaches this process.
-func (m *Mark) Renew() error {
+func (m *LockMark) Renew() error {
 	text, err := m.readOrMake()
 	m.seen.Store(&text)
 	if err != nil {
@@ -35,7 +37,7 @@ func (m *Mark) Renew() error {
 
 // readOrMake returns the text that all unlocked processes share. If two make it at the same moment,
 // one of them only asks for its passphrase again.
-func (m *Mark) readOrMake() ([]byte, error) {
+func (m *LockMark) readOrMake() ([]byte, error) {
 	if text, _ := os.ReadFile(m.path); len(text) > 0 {
 		return text, nil
 	}
@@ -49,8 +51,8 @@ func (m *Mark) readOrMake() ([]byte, error) {
 	return text, nil
 }
 
-// IsRemoved reports whether a lock has come since the last [Mark.Renew].
-func (m *Mark) IsRemoved() bool {
+// IsRemoved reports whether a lock has come since the last [LockMark.Renew].
+func (m *LockMark) IsRemoved() bool {
 	text, _ := os.ReadFile(m.path)
 	seen := m.seen.Load()
 	return seen == nil || !bytes.Equal(text, *seen)
@@ -58,7 +60,7 @@ func (m *Mark) IsRemoved() bool {
 
 // remove locks each process that has this mark. It fails where no mark can be made, since such a
 // process would have none to lose.
-func (m *Mark) remove() error {
+func (m *LockMark) remove() error {
 	if err := m.Renew(); err != nil {
 		return err
 	}

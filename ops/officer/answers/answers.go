@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/ops/officer/sources"
 )
 
-// Last is what one state has last said to another. Retracted statements do not count, and neither
+// LastAnswer is what one state has last said to another. Retracted statements do not count, and neither
 // do those that stay in their author's log, such as an assessment.
-type Last struct {
+type LastAnswer struct {
 	From, To hotline.Party
 	// Answer is the newest reply, response to a request for assistance, or finding of an adviser.
 	// It counts also if its request has been corrected since. Request is what it answers. Each may
@@ -26,10 +26,10 @@ type Last struct {
 	Message *casefile.Statement
 }
 
-// In returns what each other state has last said to self in a case, and what self has last said to
+// LastAnswers returns what each other state has last said to self in a case, and what self has last said to
 // each of them, sorted by author and addressee.
-func In(f *casefile.File, self hotline.Party) []Last {
-	var list []Last
+func LastAnswers(f *casefile.File, self hotline.Party) []LastAnswer {
+	var list []LastAnswer
 	at := map[[2]hotline.Party]int{}
 	for _, x := range f.Statements {
 		if !isSaid(f, x) {
@@ -42,18 +42,18 @@ func In(f *casefile.File, self hotline.Party) []Last {
 			pair := [2]hotline.Party{x.From, to}
 			if _, known := at[pair]; !known {
 				at[pair] = len(list)
-				list = append(list, Last{From: x.From, To: to})
+				list = append(list, LastAnswer{From: x.From, To: to})
 			}
 			list[at[pair]].add(f, x)
 		}
 	}
-	slices.SortFunc(list, func(a, b Last) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
+	slices.SortFunc(list, func(a, b LastAnswer) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
 	return list
 }
 
-// Between returns what one state has last said to another in a case.
-func Between(f *casefile.File, from, to hotline.Party) Last {
-	last := Last{From: from, To: to}
+// LastAnswerBetween returns what one state has last said to another in a case.
+func LastAnswerBetween(f *casefile.File, from, to hotline.Party) LastAnswer {
+	last := LastAnswer{From: from, To: to}
 	for _, x := range f.Statements {
 		if x.From == from && slices.Contains(x.To, to) && isSaid(f, x) {
 			last.add(f, x)
@@ -67,7 +67,9 @@ func isSaid(f *casefile.File, x *casefile.Statement) bool {
 }
 
 // IsList reports whether a statement is a list of sources, which only completes its request.
-func IsList(x *casefile.Statement) bool { return sources.IsList(&hotline.Header{Re: &x.Re}, x.Body) }
+func IsList(x *casefile.Statement) bool {
+	return sources.IsSourceList(&hotline.Header{Re: &x.Re}, x.Body)
+}
 
 // hasUrgentWords finds the words in a kind that needs no acknowledgement, such as a ratification.
 // They have woken nobody, so only the row tells of them.
@@ -79,7 +81,7 @@ func hasUrgentWords(x *casefile.Statement) bool {
 }
 
 // add goes by the time of signing, because statements can overtake each other on the way.
-func (l *Last) add(f *casefile.File, x *casefile.Statement) {
+func (l *LastAnswer) add(f *casefile.File, x *casefile.Statement) {
 	isBefore := func(y *casefile.Statement) bool { return y != nil && x.Signed() < y.Signed() }
 	isAnswer := x.Kind == hotline.KindReply || x.Kind == hotline.KindAssistanceResponse || x.Kind == hotline.KindFinding
 	switch {

@@ -19,12 +19,13 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/signers"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -84,8 +85,8 @@ func (a *archive) loadDocuments() error {
 		return err
 	}
 	for range 2 { // twice: a directory may need a convention that sorts after it
-		for _, f := range files[:min(len(files), ceremony.MaxDocumentFiles)] {
-			if raw, err := ceremony.ReadFile(filepath.Join(a.Dir, newsDir, f.Name()), hotline.MaxDocument); err == nil {
+		for _, f := range files[:min(len(files), chain.MaxFiles)] {
+			if raw, err := chain.ReadFile(filepath.Join(a.Dir, newsDir, f.Name()), hotline.MaxDocument); err == nil {
 				_ = a.docs.Add(raw) // Add refuses a known document, which is harmless
 			}
 		}
@@ -180,7 +181,7 @@ func (a *archive) loadNewStatements() error {
 }
 
 func readArchivedStatement(path string) (x archivedStatement, err error) {
-	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
+	b, err := chain.ReadFile(path, hotline.MaxDeskMessage)
 	if err != nil {
 		return x, err
 	}
@@ -395,7 +396,7 @@ func (a *archive) draftPath(id hotline.ID) string { return filepath.Join(a.Dir, 
 
 // isExpired reports whether a draft is too old at t to be released.
 func (x *archivedStatement) isExpired(t hotline.Time) bool {
-	return (&view.Draft{Statement: x.st}).Expired(t)
+	return (&history.Draft{Statement: x.st}).Expired(t)
 }
 
 // storeDraft keeps a statement that another officer still has to sign, and removes the drafts that
@@ -489,7 +490,7 @@ func (a *archive) inboxItem(number int) desk.InboxItem {
 		Disposition: h.Disposition, Confirms: h.Confirms, Requests: h.Requests}
 	if it.Case != nil && casefile.MayHoldPhrase(h.Kind) {
 		plain, blind, _ := a.decryptBody(x.st) // what cannot be opened stays unread
-		body, _ := view.OpenBody(x.st, plain, blind)
+		body, _ := history.OpenBody(x.st, plain, blind)
 		it.Phrase, it.Read = casefile.PhraseIn(h.Kind, body), body != nil
 	}
 	switch {
@@ -517,7 +518,7 @@ func (a *archive) inboxItem(number int) desk.InboxItem {
 // findByIDPrefix returns the number of the one statement with an id that begins with these digits.
 func (a *archive) findByIDPrefix(digits string) (number int, err error) {
 	for i := range a.list {
-		if !view.HasID(a.list[i].st, digits) {
+		if !history.HasID(a.list[i].st, digits) {
 			continue
 		}
 		if number > 0 {

@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/signers"
-	"example.org/hotline/ops/officer/view"
 )
 
 // This file writes and reads what couriers carry for a party without a log (SPEC §5.5, §9.7).
@@ -181,7 +181,7 @@ func (a *archive) listFiles(send func(*desk.Reply) error) error {
 		if err != nil {
 			continue
 		}
-		body, err := view.OpenBody(x.st, raw, blind)
+		body, err := history.OpenBody(x.st, raw, blind)
 		if e, ok := body.(*hotline.Evidence); err == nil && ok && e.File != nil && e.File.Sealed != nil {
 			held, whole := a.files.Held(e.File.Sealed.Hash)
 			v := &desk.FileView{Statement: x.st.ID, From: x.st.Header.From, Since: x.At, Name: e.File.Name,

@@ -11,15 +11,15 @@ import (
 
 // AnswerTo returns the answer that counts to a request in a case, or the retraction of the newest
 // one. A state that backs out must not look silent.
-func AnswerTo(f *casefile.File, q *casefile.Request) Answer {
+func AnswerTo(f *casefile.File, q *casefile.Request) BusinessAnswer {
 	x := q.Answer
 	if n := len(q.Answers); n > 0 && !q.Concluded() && f.Retracted(q.Answers[n-1]) {
 		x = f.Retraction(q.Asked, q.Answers[n-1].ID)
 	}
 	if x == nil {
-		return Answer{Party: q.Asked}
+		return BusinessAnswer{Party: q.Asked}
 	}
-	return Answer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body,
+	return BusinessAnswer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body,
 		Label: cmp.Or(x.TLP, hotline.TLPRed), IsRetraction: x.Kind == hotline.KindRetract}
 }
 
@@ -28,7 +28,7 @@ var attendanceTexts = map[codebook.Key]codebook.Key{prose.TakesPart: "situation.
 
 // Says tells what the codes and the fixed phrase of an answer say. Without either, it only names
 // the author, because the officer must then read the words.
-func (a *Answer) Says(p Formatter) string {
+func (a *BusinessAnswer) Says(p businessFormatter) string {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	key := codebook.Key("situation.writes")
 	switch {
@@ -47,19 +47,19 @@ func (a *Answer) Says(p Formatter) string {
 }
 
 // Refuses reports whether the party will not help, will not meet, or has taken its answer back.
-func (a *Answer) Refuses() bool {
+func (a *BusinessAnswer) Refuses() bool {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	return a.IsRetraction || a.Disposition == hotline.Denied || phrase == prose.DoesNotAttend
 }
 
 // ProposesAnotherTime reports whether the party would meet, but not at the time of the call.
-func (a Answer) ProposesAnotherTime() bool {
+func (a BusinessAnswer) ProposesAnotherTime() bool {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	return phrase == prose.AnotherTime
 }
 
 // OwnWords returns the text of an answer without the phrase that Says tells.
-func (a *Answer) OwnWords() string {
+func (a *BusinessAnswer) OwnWords() string {
 	if a.IsRetraction || a.Disposition == hotline.Denied || a.Disposition == hotline.Approved { // Says tells no phrase
 		return hotline.AsReply(a.Body).Text
 	}
@@ -69,13 +69,13 @@ func (a *Answer) OwnWords() string {
 
 // answerLines returns a line for each answer, the refusals first, and then names who has given
 // none.
-func (r *Row) answerLines(p Formatter) []Line {
-	var refusals, others []Line
+func (r *BusinessRow) answerLines(p businessFormatter) []BusinessLine {
+	var refusals, others []BusinessLine
 	var silent, absent []string
-	var awaited *Answer
+	var awaited *BusinessAnswer
 	for n := range r.Answers {
 		a := &r.Answers[n]
-		line := Line{Answer: a, Text: a.Says(p) + " (" + p.Isolate(Minute(a.Time)) + ")",
+		line := BusinessLine{Answer: a, Text: a.Says(p) + " (" + p.Isolate(Minute(a.Time)) + ")",
 			Words: p.FirstWords(&hotline.Note{Text: a.OwnWords()})}
 		switch {
 		case a.Refuses():
@@ -89,10 +89,10 @@ func (r *Row) answerLines(p Formatter) []Line {
 		}
 	}
 	if silent != nil {
-		others = append(others, Line{Answer: awaited, Text: p.Text("console.business-silent", "parties", p.List(silent))})
+		others = append(others, BusinessLine{Answer: awaited, Text: p.Text("console.business-silent", "parties", p.List(silent))})
 	}
 	if absent != nil {
-		others = append(others, Line{Text: p.Text("situation.absent", "parties", p.List(absent))})
+		others = append(others, BusinessLine{Text: p.Text("situation.absent", "parties", p.List(absent))})
 	}
 	return append(refusals, others...)
 }

@@ -8,23 +8,23 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Row is one piece of open business.
-type Row struct {
+// BusinessRow is one piece of open business.
+type BusinessRow struct {
 	Header  *hotline.Header
 	Body    hotline.Body
-	Until   hotline.Time   // when the row leaves the list; 0 if only a statement ends it
-	Answers []Answer       // to a call or a request for help, as far as our log can have them
-	Count   *hotline.Count // of a question; nil on a screen that may not show all positions
-	Owed    hotline.Kind   // what our party must send without a duty, such as a position; or 0
-	Closed  bool           // the question had closed when it was counted
+	Until   hotline.Time     // when the row leaves the list; 0 if only a statement ends it
+	Answers []BusinessAnswer // to a call or a request for help, as far as our log can have them
+	Count   *hotline.Count   // of a question; nil on a screen that may not show all positions
+	Owed    hotline.Kind     // what our party must send without a duty, such as a position; or 0
+	Closed  bool             // the question had closed when it was counted
 }
 
 // HasEnded reports whether the row has left the list by a time.
-func (r *Row) HasEnded(now hotline.Time) bool { return r.Until != 0 && r.Until <= now }
+func (r *BusinessRow) HasEnded(now hotline.Time) bool { return r.Until != 0 && r.Until <= now }
 
-// Answer is the reply of one party that counts. It has only Party and HasLeft if there is
+// BusinessAnswer is the reply of one party that counts. It has only Party and HasLeft if there is
 // none.
-type Answer struct {
+type BusinessAnswer struct {
 	Party        hotline.Party
 	ID           hotline.ID
 	Time         hotline.Time
@@ -35,19 +35,19 @@ type Answer struct {
 	HasLeft      bool // the party no longer takes part in the convention, so no reply is awaited
 }
 
-// Line is one line of a row.
-type Line struct {
+// BusinessLine is one line of a row.
+type BusinessLine struct {
 	Text  string
 	Words string // a party's own, which follow the text as a quotation
 	// IsDeadline marks the line that says until when a vote is open. A screen that shows the
 	// deadline of the row leaves it out.
 	IsDeadline bool
 	// Answer is the one that the line tells. If it names who has given none, it is one of those.
-	Answer *Answer
+	Answer *BusinessAnswer
 }
 
-// Formatter is a view.Formatter, whose package imports this one.
-type Formatter interface {
+// businessFormatter is a view.Formatter, whose package imports this one.
+type businessFormatter interface {
 	Text(k codebook.Key, args ...string) string
 	Fact(field string, code int) string
 	List(texts []string) string
@@ -71,7 +71,7 @@ var names = map[hotline.Kind]codebook.Key{
 }
 
 // Name says who announces, asks or has suspended what. It quotes no words.
-func (r *Row) Name(p Formatter) string {
+func (r *BusinessRow) Name(p businessFormatter) string {
 	h := r.Header
 	key := names[h.Kind]
 	activity := ""
@@ -90,7 +90,7 @@ func (r *Row) Name(p Formatter) string {
 // maxNetworks is how many networks the row of an advance notice names.
 const maxNetworks = 4
 
-func firstNetworks(p Formatter, networks []string) string {
+func firstNetworks(p businessFormatter, networks []string) string {
 	var shown []string
 	for _, network := range networks[:min(len(networks), maxNetworks)] {
 		shown = append(shown, p.Isolate(network))
@@ -102,11 +102,11 @@ func firstNetworks(p Formatter, networks []string) string {
 }
 
 // Lines returns what a row says below its name and its author's words. The row may be nil.
-func (r *Row) Lines(p Formatter) (lines []Line) {
+func (r *BusinessRow) Lines(p businessFormatter) (lines []BusinessLine) {
 	if r == nil {
 		return nil
 	}
-	add := func(text string) { lines = append(lines, Line{Text: text}) }
+	add := func(text string) { lines = append(lines, BusinessLine{Text: text}) }
 	switch b := r.Body.(type) {
 	case *hotline.AdvanceNotice:
 		add(p.Text("console.business-window", "from", Minute(b.From), "to", Minute(b.Until)))

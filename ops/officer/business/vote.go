@@ -14,7 +14,7 @@ import (
 
 // QuoteOption returns an option of a question in quotation marks, for use in a sentence of ours.
 // The asker wrote it, so it can neither begin a line nor end the quotation.
-func QuoteOption(p Formatter, option string) string {
+func QuoteOption(p businessFormatter, option string) string {
 	option = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Quotation_Mark, r) {
 			return '\''
@@ -35,21 +35,21 @@ var verdicts = map[casefile.VoteResult]string{
 	casefile.VoteUncertain: "verdict-uncertain",
 }
 
-// Verdict says in one line how a vote stands at the time now.
-func Verdict(p Formatter, votes *hotline.Count, now hotline.Time) string {
+// VoteVerdict says in one line how a vote stands at the time now.
+func VoteVerdict(p businessFormatter, votes *hotline.Count, now hotline.Time) string {
 	v := casefile.VoteOn(votes, now)
 	if v.Result == casefile.VoteRetracted { // a count would pass for a result
 		return p.Say("vote-retracted", "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
 	}
-	return p.Say(verdicts[v.Result], "count", Support(p, votes))
+	return p.Say(verdicts[v.Result], "count", VoteSupport(p, votes))
 }
 
-// Support says how many parties chose the proposal and how many are needed, or why we cannot tell.
-func Support(p Formatter, votes *hotline.Count) string {
+// VoteSupport says how many parties chose the proposal and how many are needed, or why we cannot tell.
+func VoteSupport(p businessFormatter, votes *hotline.Count) string {
 	proposal, need := QuoteOption(p, votes.Options[0].Text), strconv.Itoa(votes.Needed)
 	switch {
 	case votes.Partial && len(votes.Tallies) > 0:
-		return Claim(p, votes, &votes.Tallies[0])
+		return TallyClaim(p, votes, &votes.Tallies[0])
 	case votes.Partial:
 		return p.Say("tally-awaited", "party", string(votes.From), "option", proposal, "need", need)
 	case votes.Undecided:
@@ -58,12 +58,12 @@ func Support(p Formatter, votes *hotline.Count) string {
 	return support(p, votes, votes.For)
 }
 
-// Claim is Support according to a tally of the asker.
-func Claim(p Formatter, votes *hotline.Count, t *hotline.TallyCheck) string {
+// TallyClaim is VoteSupport according to a tally of the asker.
+func TallyClaim(p businessFormatter, votes *hotline.Count, t *hotline.TallyCheck) string {
 	return p.Say("tally-claim", "party", string(votes.From), "count", support(p, votes, t.For))
 }
 
-func support(p Formatter, votes *hotline.Count, count int) string {
+func support(p businessFormatter, votes *hotline.Count, count int) string {
 	given := votesFor(p, count, votes.Options[0].Text)
 	if votes.Needed == 1 {
 		return p.Say("count-one", "votes", given)
@@ -71,13 +71,13 @@ func support(p Formatter, votes *hotline.Count, count int) string {
 	return p.Say("count", "votes", given, "need", strconv.Itoa(votes.Needed))
 }
 
-func votesFor(p Formatter, count int, option string) string {
+func votesFor(p businessFormatter, count int, option string) string {
 	return p.Say("votes-for", "count", strconv.Itoa(count), "option", QuoteOption(p, option))
 }
 
-// Reservations returns what limits a verdict: that positions can still come or may be missing, and
+// VoteReservations returns what limits a verdict: that positions can still come or may be missing, and
 // a retraction that has not voided the question.
-func Reservations(p Formatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
+func VoteReservations(p businessFormatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
 	v := casefile.VoteOn(votes, now)
 	switch v.Result {
 	case casefile.VoteRetracted:
@@ -99,8 +99,8 @@ func Reservations(p Formatter, votes *hotline.Count, now hotline.Time) (phrases 
 	return phrases
 }
 
-// Chose counts and names the parties that chose an option.
-func Chose(p Formatter, option string, parties []hotline.Party) string {
+// WhoChose counts and names the parties that chose an option.
+func WhoChose(p businessFormatter, option string, parties []hotline.Party) string {
 	if len(parties) == 0 {
 		return votesFor(p, 0, option)
 	}
@@ -110,7 +110,7 @@ func Chose(p Formatter, option string, parties []hotline.Party) string {
 // maxNamed is how many parties a line gives by name. A longer line has only their codes.
 const maxNamed = 8
 
-func voters(p Formatter, parties []hotline.Party) string {
+func voters(p businessFormatter, parties []hotline.Party) string {
 	if len(parties) > maxNamed {
 		return strings.Join(hotline.Strings(parties), ", ")
 	}
@@ -122,9 +122,9 @@ func voters(p Formatter, parties []hotline.Party) string {
 }
 
 // voteLines returns the verdict, who chose what, who has not voted, and the reservations.
-func (r *Row) voteLines(p Formatter) []Line {
+func (r *BusinessRow) voteLines(p businessFormatter) []BusinessLine {
 	votes, now := r.Count, r.Count.Basis.Until
-	lines := []Line{{Text: Verdict(p, votes, now)}}
+	lines := []BusinessLine{{Text: VoteVerdict(p, votes, now)}}
 	options := votes.Options
 	if votes.Partial { // only the asker has the positions
 		options = nil
@@ -134,22 +134,22 @@ func (r *Row) voteLines(p Formatter) []Line {
 	}
 	for i, o := range options {
 		if len(o.Parties) > 0 {
-			lines = append(lines, Line{Text: Chose(p, votes.Options[i].Text, o.Parties)})
+			lines = append(lines, BusinessLine{Text: WhoChose(p, votes.Options[i].Text, o.Parties)})
 		}
 	}
 	add := func(text string, parties []hotline.Party) {
 		if len(parties) > 0 && !votes.Partial {
-			lines = append(lines, Line{Text: p.Say(text, "count", strconv.Itoa(len(parties)), "list", voters(p, parties))})
+			lines = append(lines, BusinessLine{Text: p.Say(text, "count", strconv.Itoa(len(parties)), "list", voters(p, parties))})
 		}
 	}
 	uncounted, silent := withoutVote(votes)
 	add("votes-uncounted", uncounted)
 	add("votes-missing", silent)
 	if unasked := votes.Parties - (1 + len(votes.Asked) - len(votes.Basis.Voteless)); unasked > 0 && !votes.Partial {
-		lines = append(lines, Line{Text: p.Say("votes-unasked", "count", strconv.Itoa(unasked))})
+		lines = append(lines, BusinessLine{Text: p.Say("votes-unasked", "count", strconv.Itoa(unasked))})
 	}
-	for _, phrase := range Reservations(p, votes, now) {
-		lines = append(lines, Line{Text: codebook.Sentence(phrase), IsDeadline: now < votes.Closes})
+	for _, phrase := range VoteReservations(p, votes, now) {
+		lines = append(lines, BusinessLine{Text: codebook.Sentence(phrase), IsDeadline: now < votes.Closes})
 	}
 	return lines
 }

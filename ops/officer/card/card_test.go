@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -50,8 +50,8 @@ func TestCardsFitOnePage(t *testing.T) {
 			t.Errorf("%s: %d lines, a page has %d", c.Title, len(c.Lines), a4Lines)
 		}
 		for _, line := range c.Lines {
-			if view.Width(line) > cardWidth {
-				t.Errorf("%s: %d columns: %s", c.Title, view.Width(line), line)
+			if prose.Width(line) > cardWidth {
+				t.Errorf("%s: %d columns: %s", c.Title, prose.Width(line), line)
 			}
 		}
 	}

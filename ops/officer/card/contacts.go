@@ -14,9 +14,10 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -95,7 +96,7 @@ func ParseContacts(text []byte) ([]Contact, error) {
 		}
 		for _, field := range []string{c.Office, c.Number, c.Hours + formatLanguages(c.Languages)} {
 			// The hours and the languages share one line of the card, so they must fit it together.
-			if len([]rune(field)) > maxCardField || field != view.OneLine(field) {
+			if len([]rune(field)) > maxCardField || field != prose.OneLine(field) {
 				return nil, fmt.Errorf("contact %d: %q is over %d characters, or holds one that cannot be printed",
 					i+1, field, maxCardField)
 			}
@@ -112,7 +113,7 @@ type contactList struct {
 // readContactsFile reads a file of numbers in an officer's home directory. A missing file has none.
 func readContactsFile(home, name string) ([]Contact, error) {
 	path := filepath.Join(home, name)
-	text, err := ceremony.ReadFile(path, maxContacts)
+	text, err := chain.ReadFile(path, maxContacts)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -208,8 +209,8 @@ func withKept(home string, sent map[hotline.Party]*hotline.Contacts) ([]Contact,
 func contactsOfPoints(found map[hotline.Party]*hotline.Contacts) (list []Contact) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		for _, x := range found[p].Points {
-			c := Contact{Party: string(p), Office: view.OneLine(x.Office), Number: view.OneLine(x.Number),
-				Hours: view.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
+			c := Contact{Party: string(p), Office: prose.OneLine(x.Office), Number: prose.OneLine(x.Number),
+				Hours: prose.OneLine(x.Hours), Languages: x.Languages, Seat: x.Seat}
 			for len(c.Languages) > 0 && len([]rune(c.Hours+formatLanguages(c.Languages))) > maxCardField {
 				c.Languages = c.Languages[:len(c.Languages)-1]
 			}

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/instrument"
 )
 
 func (d *Deck) headerLines(title string) []string {
-	lines := []string{title, strings.Repeat("=", view.Width(title)),
-		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", view.Clock(d.Now),
+	lines := []string{title, strings.Repeat("=", prose.Width(title)),
+		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", prose.Clock(d.Now),
 			d.Docs.Directory(d.Self).Number, d.Self,
 			d.conventionInForce().Version)}
 	if d.Instrument != "" {
@@ -35,8 +35,8 @@ func (d *Deck) withInstrument(lines ...string) (named []string) {
 			continue
 		}
 		const continued = ` \`
-		if view.Width(line) > cardWidth {
-			if at := strings.LastIndex(view.Cut(line, cardWidth-len(continued)), " --"); at > 0 {
+		if prose.Width(line) > cardWidth {
+			if at := strings.LastIndex(prose.Cut(line, cardWidth-len(continued)), " --"); at > 0 {
 				named = append(named, line[:at]+continued)
 				line = "      " + line[at:]
 			}
@@ -222,7 +222,7 @@ func (d *Deck) officersSpeakingFor(p hotline.Party, seatLabel func(hotline.Seats
 func (d *Deck) formatAuthorizedOfficers(p hotline.Party) (textLines []string) {
 	directory := d.Docs.Directory(p)
 	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):",
-		p, directory.Number, view.Clock(directory.Confirmed))}
+		p, directory.Number, prose.Clock(directory.Confirmed))}
 	for _, v := range d.officersSpeakingFor(p, hotline.Seats.String) {
 		if v.more > 0 {
 			v.names = append(v.names, fmt.Sprintf("and %d more", v.more))
@@ -236,8 +236,8 @@ func (d *Deck) formatAuthorizedOfficers(p hotline.Party) (textLines []string) {
 // continuation lines.
 func wrapLine(line, indent string) []string {
 	var list []string
-	for view.Width(line) > cardWidth {
-		at := strings.LastIndexByte(view.Cut(line, cardWidth), ' ')
+	for prose.Width(line) > cardWidth {
+		at := strings.LastIndexByte(prose.Cut(line, cardWidth), ' ')
 		if at <= len(indent) {
 			break // The line has no space at which it could be broken.
 		}

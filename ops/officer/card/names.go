@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // namesFile holds what our party calls the states. It is a file of its own because released desks
@@ -28,7 +28,7 @@ const maxNameWidth = 40
 // directory. With an error it returns the texts without names: a bad file must stop no warning.
 func NamedBook(home string, l codebook.Language) (*codebook.Book, error) {
 	b, path := codebook.Open(l), filepath.Join(home, namesFile)
-	text, err := ceremony.ReadFile(path, maxContacts)
+	text, err := chain.ReadFile(path, maxContacts)
 	if errors.Is(err, fs.ErrNotExist) {
 		return b, nil
 	}
@@ -81,7 +81,7 @@ func checkNames(table map[string]string) (map[hotline.Party]string, error) {
 			return nil, fmt.Errorf("%q is not a party's code", code)
 		case names[party] != "":
 			return nil, fmt.Errorf("%s has two names in one table", party)
-		case name == "" || name != view.OneLine(name) || view.Width(name) > maxNameWidth:
+		case name == "" || name != prose.OneLine(name) || prose.Width(name) > maxNameWidth:
 			return nil, fmt.Errorf("the name of %s must be one line of 1 to %d characters", party, maxNameWidth)
 		}
 		names[party] = name

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -23,7 +24,7 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 	links := casefile.Link(files, v.Self)
 	for _, c := range read {
 		v.Linked = links[c.File]
-		attacks, said := c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil), answers.In(c.File, v.Self)
+		attacks, said := c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil), answers.LastAnswers(c.File, v.Self)
 		for _, alike := range groupAlike(attacks) {
 			row := newAttackRow(c, v, owed[c.ID], alike)
 			addAnswers(&row, said, attacks, v.Self)
@@ -126,14 +127,14 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 		row.Commands = commandsOfTurn(&row.First, v.Self)
 	}
 	if row.First.MustAskAnew(v.Self) {
-		row.Commands = []string{"hotline inquire --to " + view.OneLine(string(row.First.Other)) + " --request stop --question TEXT"}
+		row.Commands = []string{"hotline inquire --to " + prose.OneLine(string(row.First.Other)) + " --request stop --question TEXT"}
 	}
 	return row
 }
 
 // addAnswers gives a row what its states have last said, and the answers of states that have no
 // row in the case, such as those that we have asked for help. attacks are those of its case.
-func addAnswers(row *view.Attack, said []answers.Last, attacks []casefile.Attack, self hotline.Party) {
+func addAnswers(row *view.Attack, said []answers.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
 	isInRow := func(p hotline.Party) bool { return p == row.First.Other || slices.Contains(row.Victims, p) }
 	hasRow := func(p hotline.Party) bool {
 		return slices.ContainsFunc(attacks, func(a casefile.Attack) bool { return a.Peer(self) == p })
@@ -161,10 +162,10 @@ func addAnswers(row *view.Attack, said []answers.Last, attacks []casefile.Attack
 // whose command is shown with the duty to reply.
 func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
 	if a.Step != nil && a.Step.Do != casefile.Reply {
-		commands = append(commands, history.Command(a.Step))
+		commands = append(commands, view.Command(a.Step))
 	}
 	if a.Other == self && a.Move != casefile.MoveTell && !a.OwesReply() {
-		commands = append(commands, history.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
+		commands = append(commands, view.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
 	}
 	return commands
 }
@@ -201,7 +202,7 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 			into.Cases = append(into.Cases, x.Cases...)
 			into.Owed, into.Steps = append(into.Owed, x.Owed...), append(into.Steps, x.Steps...)
 			into.TLP, into.Precedence = hotline.StrictestTLP(into.TLP, x.TLP), min(into.Precedence, x.Precedence)
-			if !x.First.PassedOn && view.TitleOf(into.Body) == "" && view.TitleOf(x.Body) != "" {
+			if !x.First.PassedOn && history.TitleOf(into.Body) == "" && history.TitleOf(x.Body) != "" {
 				into.Header, into.Body = x.Header, x.Body // our request must not send that title on
 			}
 			for _, last := range x.Answers {
@@ -302,7 +303,7 @@ func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 	last.Untold = append(last.Untold, earlier.ID)
 	step := casefile.Step{Do: casefile.Confirm, Party: earlier.First.Other, Form: hotline.KindInformation,
 		About: cmp.Or(earlier.First.Report, earlier.First.About), Since: last.First.Last.Time}
-	last.Commands = append(last.Commands, history.Command(&step))
+	last.Commands = append(last.Commands, view.Command(&step))
 	// If the earlier row has such a step already, joinRows will copy it.
 	if !hasStep(earlier, casefile.Confirm) && !hasStep(earlier, casefile.ConfirmEnd) {
 		last.Steps = append(last.Steps, step)

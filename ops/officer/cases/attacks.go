@@ -9,12 +9,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -93,7 +91,7 @@ func (s *Reader) readRows(ctx context.Context, index *Index, status *desk.Status
 // stillUnread corrects the count of the live cases that were not listed. Some of them may have been
 // read after all, such as our case with a further state.
 func (s *Reader) stillUnread(unlisted int, listed []hotline.CaseID, read []*history.Case) int {
-	v := profile.Viewpoint(&s.Profile)
+	v := s.Viewpoint()
 	goesOn := func(a casefile.Attack) bool { return a.GoesOn() }
 	for _, c := range read {
 		if !slices.Contains(listed, c.ID) && slices.ContainsFunc(c.File.AttacksFor(v, false), goesOn) {
@@ -105,7 +103,7 @@ func (s *Reader) stillUnread(unlisted int, listed []hotline.CaseID, read []*hist
 
 // rowsOf returns the rows of all attacks in some cases, ended ones too.
 func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []view.Attack {
-	rows := attackRows(read, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), status.MoreDuties > 0)
+	rows := attackRows(read, s.Viewpoint(), DutiesByCase(status.Duties), status.MoreDuties > 0)
 	for n := range rows {
 		rows[n].Uncarried = courier.Uncarried(&s.Profile, &rows[n].CaseSummary)
 	}
@@ -137,7 +135,7 @@ func (s *Reader) liveCases(ctx context.Context, index *Index, status *desk.Statu
 // may not read everything does not get. It returns the cases with a duty or a next step, where the
 // peers take turns, and then those of the newest statements that can begin an attack.
 func (s *Reader) guessLiveCases(ctx context.Context, index *Index, status *desk.StatusView) (ids []hotline.CaseID, err error) {
-	v, seen := profile.Viewpoint(&s.Profile), map[hotline.CaseID]bool{}
+	v, seen := s.Viewpoint(), map[hotline.CaseID]bool{}
 	add := func(id *hotline.CaseID, of hotline.Status) {
 		if id == nil || of == hotline.Test || seen[*id] {
 			return
@@ -229,7 +227,7 @@ func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case)
 				reported = append(reported, a.Reply.Time)
 			}
 		}
-		for _, a := range c.File.AttacksFor(profile.Viewpoint(&s.Profile), true) {
+		for _, a := range c.File.AttacksFor(s.Viewpoint(), true) {
 			if a.MustAskAnew(s.Party()) {
 				reported = append(reported, a.Began.Time)
 			}

@@ -26,7 +26,7 @@ func (s *Reader) restOfCards(ctx context.Context, read []*history.Case) (ids, ro
 	incomplete = map[hotline.Time]bool{}
 	isRead := map[hotline.CaseID]bool{}
 	since, room := hotline.Time(hotline.LastTime), maxRequestCases
-	var topics []sources.Topic
+	var topics []sources.FloodTopic
 	var ofFloods []hotline.Time
 	for _, c := range read {
 		isRead[c.ID] = true

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
@@ -114,7 +113,7 @@ func (c *Index) indexCaselessStatement(it *desk.InboxItem) {
 // Peers summarizes our exchanges with each other party, in the order of status.Peers. It reads only
 // the in-memory index.
 func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []view.Peer {
-	owed := agenda.DutiesByCase(status.Duties)
+	owed := DutiesByCase(status.Duties)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	open := map[hotline.Party]int{}
@@ -145,8 +144,8 @@ func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []view.Peer
 				!slices.ContainsFunc(f.texts, func(e CaseEntry) bool { return e.ID == d.Subject }) {
 				continue
 			}
-			x.Unread = x.Unread || view.WhoOwes(d.Class) == view.Ours
-			x.Awaited = x.Awaited || view.WhoOwes(d.Class) == view.Theirs
+			x.Unread = x.Unread || history.WhoOwes(d.Class) == history.OwedByUs
+			x.Awaited = x.Awaited || history.WhoOwes(d.Class) == history.OwedByThem
 		}
 	}
 	return list

@@ -28,11 +28,11 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 	if err := s.MarkRetracted(ctx, &v.Item); err != nil {
 		return nil, err
 	}
-	body, err := view.OpenBody(st, v.Body, v.Blind)
+	body, err := history.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return nil, err
 	}
-	if view.IncidentFactsOf(body) == nil {
+	if history.IncidentFactsOf(body) == nil {
 		return nil, fault.Say(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -200,7 +199,7 @@ func (c *Index) indexStatementsBackwards(ctx context.Context, conn *group.Connec
 	downTo uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
-		r := needs.ForIndex(hotline.MaxDeskInbox, read.from)
+		r := needs.IndexRequest(hotline.MaxDeskInbox, read.from)
 		if read.from == 0 && downTo > 0 {
 			r.Limit = needs.NewStatementsPage
 		}
@@ -341,7 +340,7 @@ type CaseList struct {
 // List returns the newest cases that match a filter, at most limit. duties are the open duties
 // of our group. It reads only the in-memory index.
 func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView, limit int) CaseList {
-	owed := agenda.DutiesByCase(duties)
+	owed := DutiesByCase(duties)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var chosen []*CaseFile
@@ -415,12 +414,12 @@ func (c *Index) Needs(id hotline.CaseID, self hotline.Party) needs.Needs {
 	entries, retracted := c.File(id).Entries, false
 	for _, e := range entries {
 		if e.Kind == hotline.KindInquiry && e.from != self {
-			return needs.OfCase(id, e.Time)
+			return needs.NeedsOfCase(id, e.Time)
 		}
 		retracted = retracted || e.Kind == hotline.KindRetract && e.from == id.Party
 	}
 	if retracted && id.Party != self {
-		return needs.OfCorrectedCase(id, entries[0].Time)
+		return needs.NeedsOfCorrectedCase(id, entries[0].Time)
 	}
-	return needs.OfCase(id, 0)
+	return needs.NeedsOfCase(id, 0)
 }

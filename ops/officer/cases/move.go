@@ -27,7 +27,7 @@ func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party)
 	case a.Move == casefile.MoveReport:
 		move.Do = string(casefile.MoveStop) // applies if no duty to report is found below
 		reports := slices.DeleteFunc(slices.Clone(owed), func(d desk.DutyView) bool {
-			return !isReportDuty(d) || (view.WhoOwes(d.Class) == view.Ours) != (a.Other == self)
+			return !isReportDuty(d) || (history.WhoOwes(d.Class) == history.OwedByUs) != (a.Other == self)
 		})
 		if parties, report := owing(reports, self); parties != nil {
 			move = report
@@ -101,7 +101,7 @@ func owing(duties []desk.DutyView, self hotline.Party) (parties []hotline.Party,
 	}
 	first := slices.MinFunc(duties, func(a, b desk.DutyView) int { return cmp.Compare(a.Deadline, b.Deadline) })
 	for _, d := range duties {
-		if view.WhoOwes(d.Class) == view.Ours {
+		if history.WhoOwes(d.Class) == history.OwedByUs {
 			d.Peer = self
 		}
 		if d.Class == first.Class {

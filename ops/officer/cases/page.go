@@ -13,21 +13,21 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
-// Reader builds the pages of cases and conversations.
+// Reader builds, from verified statements, what the screens show: the lists of what waits, the
+// pages of cases and conversations, the printed reports and the weekly picture.
 type Reader struct{ *query.Log }
 
 // Case reads a case, with a page of its conversation that leaves out the newest skip statements.
@@ -53,7 +53,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	past = file.withPhrases(past)
 	index.learn(past.File)
 	s.OwnSeatFirst(status.Duties)
-	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties)[id]),
+	c := &view.Case{CaseSummary: summarize(past.File, s.Viewpoint(), DutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
 	reports, err := s.reportsOf(ctx, past, func(*hotline.Statement) bool { return true })
 	if err != nil {
@@ -80,7 +80,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		// Ignore errors: an officer who may not see drafts gets none, and the agenda reports
 		// unreadable drafts.
 		drafts, _, _ := s.StoredDrafts(ctx)
-		c.Drafts = slices.DeleteFunc(drafts, func(d view.Draft) bool {
+		c.Drafts = slices.DeleteFunc(drafts, func(d history.Draft) bool {
 			return d.Expired(s.Time()) || !isDraftOf(c, &d.Statement.Header)
 		})
 	}
@@ -130,7 +130,7 @@ func (s *Reader) addTrail(ctx context.Context, c *view.Case, past *history.Case,
 // unwarned returns our open duties to alert, once for each party that has neither an alert nor a
 // draft of one.
 func unwarned(c *view.Case, past *history.Case) (list []desk.DutyView) {
-	waiting := seq.Without(past.Notified(), draft.Warned(past, c.Drafts)...)
+	waiting := seq.Without(past.Notified(), draft.WarnedParties(past, c.Drafts)...)
 	for _, d := range c.Owed {
 		assessment := past.File.Find(d.Subject)
 		for _, p := range waiting {
@@ -181,7 +181,7 @@ func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.
 		case !form.CanReferTo(form.Of(hotline.KindRetract), &e.Record.Item, e.Ours):
 		case casefile.IsAlert(e.Header.Kind):
 			c.Retractable = append(c.Retractable, e)
-		case sources.IsList(&e.Header, e.Body): // retracting its request takes it back too
+		case sources.IsSourceList(&e.Header, e.Body): // retracting its request takes it back too
 			lists = append(lists, e)
 		default:
 			others = append(others, e)
@@ -200,11 +200,11 @@ func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.
 // rankByIncidentDetail ranks how well a statement describes the observed event; 0 means that it has
 // no facts. A retracted statement still counts, because exporting it revokes its indicators.
 func rankByIncidentDetail(e *view.Entry) int {
-	f := view.IncidentFactsOf(e.Body)
+	f := history.IncidentFactsOf(e.Body)
 	switch {
 	case f == nil:
 		return 0
-	case len(view.TrafficOf(e.Body).Rows)+len(f.Indicators)+len(f.Networks)+len(f.Typed) == 0:
+	case len(history.TrafficOf(e.Body).Rows)+len(f.Indicators)+len(f.Networks)+len(f.Typed) == 0:
 		return 1
 	case !e.Header.Kind.Rules().Delivered:
 		return 2
@@ -257,13 +257,13 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 	}
 	for n := range c.Drafts {
 		d := &c.Drafts[n]
-		if slices.ContainsFunc(c.Drafts, func(x view.Draft) bool { return draft.BelongsToCorrection(&x, d) }) {
+		if slices.ContainsFunc(c.Drafts, func(x history.Draft) bool { return draft.BelongsToCorrection(&x, d) }) {
 			continue // it is released with its correction
 		}
 		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
 			Allowed: d.Next() == s.Self.Key.ID()})
 	}
-	v := profile.Viewpoint(&s.Profile)
+	v := s.Viewpoint()
 	v.Linked = c.Trail
 	c.Attacks = c.File.AttacksFor(v, len(c.Owed) > 0 || c.MoreDuties > 0) // now with the trail
 	c.Movers, c.Move = nextMove(c, v)
@@ -278,7 +278,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 		}
 	}
 	for _, q := range c.Questions {
-		if !profile.HasAddressee(&s.Profile, form.Of(hotline.KindPosition), &q.InboxItem, q.Time) {
+		if !s.HasAddressee(form.Of(hotline.KindPosition), &q.InboxItem, q.Time) {
 			continue
 		}
 		isOurPosition := func(e *view.Entry) bool {
@@ -293,7 +293,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 		}
 	}
 	for _, e := range past.Entries {
-		if agenda.AwaitsFinding(past, e, s.Time()) {
+		if AwaitsFinding(past, e, s.Time()) {
 			s.suggestNextStatement(c, view.CaseAction{Do: "finding", Form: hotline.KindFinding, About: e.ID, Party: e.From})
 			if c.Movers == nil {
 				c.Movers, c.Move = []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindFinding}
@@ -317,7 +317,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 // suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. A duty
 // joins an action with the same form and subject, if there is one.
 func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
-	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool { return covers(&d.Whole().Header, &action) }) {
+	if slices.ContainsFunc(c.Drafts, func(d history.Draft) bool { return covers(&d.Whole().Header, &action) }) {
 		return
 	}
 	for n := range c.Next {
@@ -356,7 +356,7 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	}
 	add := func(k hotline.Kind, about *view.Entry) {
 		f := form.Of(k)
-		if about != nil && s.MaySign(f) && profile.HasAddressee(&s.Profile, f, &about.Record.Item, c.File.Opening().Time) {
+		if about != nil && s.MaySign(f) && s.HasAddressee(f, &about.Record.Item, c.File.Opening().Time) {
 			c.More = append(c.More, view.CaseAction{Do: "form", Form: k, About: about.ID, Allowed: true})
 		}
 	}
@@ -387,7 +387,7 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 		return e.Header.Kind.Rules().OpensAck && !query.Disowns(&e.Header) // that one would go to another state
 	}))
 	for _, k := range []hotline.Kind{hotline.KindInformation, hotline.KindThirdPartyReport} {
-		if profile.NeedsInvitation(&s.Profile, k) { // others begin these with a blank form
+		if s.NeedsInvitation(k) { // others begin these with a blank form
 			add(k, shared)
 		}
 	}
@@ -473,7 +473,7 @@ func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Stateme
 
 func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Requests, error) {
 	r := &view.Requests{Inquiry: q.ID, Parties: q.Progress()}
-	v := profile.Viewpoint(&s.Profile)
+	v := s.Viewpoint()
 	for _, x := range q.Case.File.RequestsOf(q.ID, v.Self) {
 		absence := q.Case.File.AbsenceOf(v, x.Asked, q.ID)
 		if x.From == v.Self && !x.Concluded() && !x.Withdrawn() && absence.IsAbsent() {
@@ -485,7 +485,7 @@ func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Reques
 		return r, err
 	}
 	r.Next = &view.Step{Do: string(step.Do), Party: step.Party, Form: step.Form, About: step.About.ID,
-		Command: history.Command(step)}
+		Command: view.Command(step)}
 	if step.Do == casefile.ConfirmEnd {
 		r.Next.Do, r.Next.Told = string(casefile.Confirm), true
 	}
@@ -507,7 +507,7 @@ func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Reques
 
 // replyShellCommand returns a "hotline reply" command line that answers each request of an inquiry
 // with the outcome that reply holds for it, or else with open.
-func replyShellCommand(inquiry hotline.ID, reply *view.ReplyState, open string) string {
+func replyShellCommand(inquiry hotline.ID, reply *history.ReplyState, open string) string {
 	var b strings.Builder
 	b.WriteString("hotline reply " + inquiry.Short())
 	for _, o := range reply.Outcomes {
@@ -517,7 +517,7 @@ func replyShellCommand(inquiry hotline.ID, reply *view.ReplyState, open string) 
 		}
 		fmt.Fprintf(&b, " --outcome %s=%s", o.Request, result)
 		if o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone {
-			b.WriteString(" --preserved-until " + view.Clock(reply.Preserved))
+			b.WriteString(" --preserved-until " + prose.Clock(reply.Preserved))
 		}
 	}
 	if reply.AnyRequestHasResult(hotline.ResultLeadsOn) {

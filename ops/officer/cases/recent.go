@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -55,7 +54,7 @@ func (s *Reader) IndexSince(ctx context.Context, since hotline.Time) (index *Ind
 func (s *Reader) EndedAttacks(ctx context.Context, r *Recent, all Lister, open []view.Attack,
 	status *desk.StatusView) (rows []view.Attack, complete bool) {
 	mayBegin := func(e CaseEntry) bool { return slices.Contains(beginningKinds, e.Kind) }
-	v := profile.Viewpoint(&s.Profile)
+	v := s.Viewpoint()
 	read, complete := s.readRecent(ctx, r, all, s.Time()-Lately, func(f *CaseFile) bool {
 		// The list of open attacks has a limit, so a case that it lacks need not have ended.
 		return slices.ContainsFunc(f.Entries, mayBegin) && !goesOnIn(open, f.ID) && f.mayHaveEnded(v)

@@ -7,11 +7,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
@@ -27,15 +25,9 @@ const (
 	maxReportListed  = 20 * hotline.MaxDeskInbox
 )
 
-// Reporter builds the printed reports, from the pages of cases and the agenda.
-type Reporter struct {
-	*Reader
-	Now *agenda.Reader
-}
-
 // CaseReport returns the report of one case. It shows our internal notes only if notes is set.
-func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*view.Report, error) {
-	status, err := s.Now.StatusWithAllDuties(ctx)
+func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*view.Report, error) {
+	status, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +47,7 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}
-	r.Open = view.Overview{Agenda: *s.Now.Agenda(ctx, status, nil)}
+	r.Open = view.Overview{Agenda: *s.Agenda(ctx, status, nil)}
 	for _, a := range c.AttackRows {
 		for _, row := range listedRows(worklist.RowsOf(&a)) {
 			row.Card = a.Card
@@ -72,14 +64,14 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 	r.Open.Business, r.Open.OlderBusiness = slices.DeleteFunc(r.Open.Business, isOfOtherCase), nil
 	for i := range r.Open.Alarms {
 		if t := &r.Open.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
-			history.MarkTask(t, c.File)
+			view.MarkTask(t, c.File)
 		}
 	}
 	return r, s.finishReport(ctx, r, status)
 }
 
 // addRestOfFlood adds the other cases of its flood to the report of a case.
-func (s *Reporter) addRestOfFlood(ctx context.Context, r *view.Report) error {
+func (s *Reader) addRestOfFlood(ctx context.Context, r *view.Report) error {
 	for _, id := range otherCasesOfFlood(r.Cases[0].Case) {
 		past, err := s.History(ctx, id)
 		if err == nil {
@@ -106,8 +98,8 @@ func listedRows(rows []view.Attack) []view.Attack {
 	return slices.DeleteFunc(slices.Clone(rows), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil })
 }
 
-func (s *Reporter) addBusiness(ctx context.Context, r *view.Report, status *desk.StatusView) (err error) {
-	r.Open.Business, r.Open.OlderBusiness, err = s.Now.Business(ctx, status)
+func (s *Reader) addBusiness(ctx context.Context, r *view.Report, status *desk.StatusView) (err error) {
+	r.Open.Business, r.Open.OlderBusiness, err = s.Business(ctx, status)
 	if err != nil && fault.IsSingleStatementError(err) {
 		r.Open.Unread = append(r.Open.Unread, err)
 		return nil
@@ -138,7 +130,7 @@ func belongsTo(c *view.Case, d *desk.DutyView) bool {
 
 // narrowToCase leaves in a status only the items of one case. In a flood, one row stands for a
 // party's duties in all cases, so the case's own duties take its place.
-func (s *Reporter) narrowToCase(ctx context.Context, r *view.Report, status *desk.StatusView, c *view.Case) error {
+func (s *Reader) narrowToCase(ctx context.Context, r *view.Report, status *desk.StatusView, c *view.Case) error {
 	var items []desk.Item
 	for _, it := range status.Attention.Items {
 		row, own := it.Duty, c.Owed
@@ -187,8 +179,8 @@ func (s *Reporter) narrowToCase(ctx context.Context, r *view.Report, status *des
 
 // PeriodReport returns the report of the watch since a time: the cases that have moved, or are
 // disputed or late, what was said outside cases, and all that is open now.
-func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error) {
-	status, err := s.Now.StatusWithAllDuties(ctx)
+func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error) {
+	status, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -196,7 +188,7 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 	if err != nil {
 		return nil, err
 	}
-	o := s.Now.Overview(ctx, status, nil)
+	o := s.Overview(ctx, status, nil)
 	r := &view.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
 	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, o.Marked)); err != nil {
 		return nil, err
@@ -231,7 +223,7 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 // addPeriodCases adds the most important cases to a report, and counts the others. They are those
 // whose attack goes on, and those of the period. It must read them, because no list of statements
 // shows a refusal.
-func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
+func (s *Reader) addPeriodCases(ctx context.Context, r *view.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
 	index := new(Index)
 	live, unread, err := s.liveCases(ctx, index, status)
 	if err != nil {
@@ -281,8 +273,8 @@ func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *d
 
 // addCaseOfCard adds to a case of a report another case of its card. That one has been read for its
 // row, and is not fetched again.
-func (s *Reporter) addCaseOfCard(ctx context.Context, r *view.Report, to *view.ReportCase, past *history.Case) error {
-	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), nil)}
+func (s *Reader) addCaseOfCard(ctx context.Context, r *view.Report, to *view.ReportCase, past *history.Case) error {
+	c := &view.Case{CaseSummary: summarize(past.File, s.Viewpoint(), nil)}
 	for _, e := range past.Entries {
 		if e.Statement != nil {
 			c.Entries = append(c.Entries, viewEntry(past, e))
@@ -306,8 +298,8 @@ type weighedCase struct {
 
 // weighCases returns some cases in the order by which a report chooses them. It drops one that a
 // card tells, and one that the row of another tells unless it is disputed or late.
-func (s *Reporter) weighCases(read []*history.Case, rows []view.Attack, status *desk.StatusView) (list []weighedCase) {
-	v, owed, folded := profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), view.FoldCards(rows)
+func (s *Reader) weighCases(read []*history.Case, rows []view.Attack, status *desk.StatusView) (list []weighedCase) {
+	v, owed, folded := s.Viewpoint(), DutiesByCase(status.Duties), view.FoldCards(rows)
 	for _, past := range read {
 		if len(past.Entries) == 0 {
 			continue
@@ -344,10 +336,10 @@ func compareGravity(a, b *view.CaseSummary) int {
 
 // rankCases returns the cases of some statements and the marked ones, since not all may be read: as
 // in compareGravity, then the marked, then the newest.
-func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
+func (s *Reader) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)
-	list := index.List(profile.Viewpoint(&s.Profile), CaseFilter{}, status.Duties, len(items)).Cases
+	list := index.List(s.Viewpoint(), CaseFilter{}, status.Duties, len(items)).Cases
 	for _, m := range marked {
 		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == m.ID })
 		if i < 0 {
@@ -364,7 +356,7 @@ func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, ma
 	return ids
 }
 
-func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Index, id hotline.CaseID) error {
+func (s *Reader) addReportCase(ctx context.Context, r *view.Report, index *Index, id hotline.CaseID) error {
 	c, err := s.Case(ctx, index, id, 0)
 	if err != nil {
 		return err
@@ -399,7 +391,7 @@ func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Ind
 }
 
 // finishReport adds to a report what follows from its list, and then its label.
-func (s *Reporter) finishReport(ctx context.Context, r *view.Report, status *desk.StatusView) error {
+func (s *Reader) finishReport(ctx context.Context, r *view.Report, status *desk.StatusView) error {
 	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
 	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
@@ -441,9 +433,9 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, status *des
 
 // addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as
 // strict as that of each item.
-func (s *Reporter) addTasksAndLabels(ctx context.Context, r *view.Report) error {
-	list, board := situation.OfReport(r)
-	for _, s := range board.Situations {
+func (s *Reader) addTasksAndLabels(ctx context.Context, r *view.Report) error {
+	list, situations := situation.OfReport(r)
+	for _, s := range situations.Situations {
 		r.TLP = hotline.StrictestTLP(r.TLP, s.Label)
 	}
 	for _, it := range slices.Concat(list.Items, list.InRows) {
@@ -454,7 +446,7 @@ func (s *Reporter) addTasksAndLabels(ctx context.Context, r *view.Report) error 
 		if err := s.tightenByTask(ctx, r, it.Task); err != nil {
 			return err
 		}
-		if it.Section == worklist.Waiting && it.Task.Item.Step != desk.StepTelephone {
+		if it.Section == worklist.WaitingSection && it.Task.Item.Step != desk.StepTelephone {
 			r.Theirs = append(r.Theirs, *it.Task)
 		} else {
 			r.Ours = append(r.Ours, *it.Task)
@@ -464,7 +456,7 @@ func (s *Reporter) addTasksAndLabels(ctx context.Context, r *view.Report) error 
 }
 
 // tightenByTask makes a report's label as strict as that of the statement or draft of a task.
-func (s *Reporter) tightenByTask(ctx context.Context, r *view.Report, t *view.Task) error {
+func (s *Reader) tightenByTask(ctx context.Context, r *view.Report, t *view.Task) error {
 	if t.Header == nil {
 		return nil
 	}
@@ -482,7 +474,7 @@ func (s *Reporter) tightenByTask(ctx context.Context, r *view.Report, t *view.Ta
 
 // unprovenExcerpts returns the statements that an admission passes on to us as an adviser, and
 // whose signatures do not verify.
-func (s *Reporter) unprovenExcerpts(body hotline.Body) (ids []hotline.ID) {
+func (s *Reader) unprovenExcerpts(body hotline.Body) (ids []hotline.ID) {
 	a, ok := body.(*hotline.Admission)
 	if !ok || a.Adviser != s.Party() {
 		return nil

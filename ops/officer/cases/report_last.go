@@ -13,7 +13,7 @@ import (
 
 // readLastSaid returns the entries for [view.ReportCase.Last]. It fetches those that are not on the
 // case's page, so that no number of later messages pushes an answer out of a report.
-func (s *Reporter) readLastSaid(ctx context.Context, r *view.Report, c *view.Case) (list []*view.Entry, err error) {
+func (s *Reader) readLastSaid(ctx context.Context, r *view.Report, c *view.Case) (list []*view.Entry, err error) {
 	for _, x := range lastSaid(c.File, s.Party()) {
 		if n := slices.IndexFunc(c.Entries, func(e *view.Entry) bool { return e.ID == x.ID }); n >= 0 {
 			list = append(list, c.Entries[n])
@@ -52,7 +52,7 @@ func lastSaid(f *casefile.File, self hotline.Party) []*casefile.Statement {
 	for _, x := range newest {
 		isLast[x] = true
 	}
-	for _, last := range answers.In(f, self) {
+	for _, last := range answers.LastAnswers(f, self) {
 		isLast[last.Answer] = true
 		isLast[last.Message] = true
 	}

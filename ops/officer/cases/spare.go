@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // CompleteReport gives the report of a statement what its export needs from our log and our
@@ -76,7 +75,7 @@ func addHarmful(ctx context.Context, s *Reader, it *desk.InboxItem, r *indicator
 		return nil
 	}
 	ours := new(history.Owners)
-	ours.AddList(s.Party(), profile.OurNetworks(&s.Profile))
+	ours.AddList(s.Party(), s.OurNetworks())
 	r.ReadersOwn = ours.BlockedValuesOf(s.Party(), r)
 	wide := ours.WideIndicators(r, s.Party())
 	if len(wide) == 0 {
@@ -98,7 +97,7 @@ func addHarmful(ctx context.Context, s *Reader, it *desk.InboxItem, r *indicator
 // accused.
 func foreignNetworks(ctx context.Context, s *Reader, c *history.Case, networks []string) (list []spared.Foreign, _ error) {
 	for _, e := range c.Entries {
-		facts := view.IncidentFactsOf(e.Body)
+		facts := history.IncidentFactsOf(e.Body)
 		if facts == nil || len(e.To) == 0 {
 			continue
 		}

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
@@ -124,7 +123,7 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *form.Form, duti
 			live[*it.Case] = hotline.ID{}
 		}
 		all = append(all, *it)
-		if form.CanReferTo(f, it, it.From == s.Party()) && profile.HasAddressee(&s.Profile, f, it, it.Time) {
+		if form.CanReferTo(f, it, it.From == s.Party()) && s.HasAddressee(f, it, it.Time) {
 			list = append(list, *it)
 		}
 	}

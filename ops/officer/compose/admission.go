@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // codeWithheld is the error code of the non-fatal errors that tell the officer which content is
@@ -171,7 +170,7 @@ func sealedStatementsIn(c *history.Case,
 	alreadyShown = map[hotline.ID][]hotline.Excerpt{}
 	for _, it := range c.Entries {
 		v, st := it.Record, it.Statement
-		body, _ := view.OpenBody(st, v.Body, v.Blind) // a faulty body is not passed on
+		body, _ := history.OpenBody(st, v.Body, v.Blind) // a faulty body is not passed on
 		x := sealedStatement{st: st.SealedPart()}
 		if a, ok := body.(*hotline.Admission); ok && a.Adviser == adviser {
 			for _, e := range a.Excerpts {

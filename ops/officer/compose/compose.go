@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Composer makes the messages of one officer at one instant.
@@ -180,7 +180,7 @@ func (s *Composer) copyHeaderFromStatement(f *form.Form, m *Message, e *history.
 	}
 	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status,
 		hotline.UsualPrecedence(f.Kind, h.Precedence), st.Label()
-	if h.From != s.Party() && view.FactsOf(body) != nil {
+	if h.From != s.Party() && history.FactsOf(body) != nil {
 		body = nil // never inherit another party's facts
 	}
 	switch f.To {
@@ -243,7 +243,7 @@ func (m *Message) inheritFromAssessment() (hotline.Body, error) {
 			"no-assessment", "case", m.Case)
 	}
 	e, opening := list[len(list)-1], c.Find(c.ID.ID)
-	if view.FactsOf(e.Body) == nil || opening == nil || opening.Statement == nil {
+	if history.FactsOf(e.Body) == nil || opening == nil || opening.Statement == nil {
 		return nil, fault.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why",
 			"unread-assessment", "id", e.ID.Short())
 	}
@@ -291,7 +291,7 @@ func (s *Composer) setDetectionTime(m *Message) {
 	}
 	const day = 24 * 3600_000
 	if s.Time()-m.Detected > day {
-		m.addRemark("first-sight-old", "time", view.Clock(m.Detected))
+		m.addRemark("first-sight-old", "time", prose.Clock(m.Detected))
 	}
 }
 

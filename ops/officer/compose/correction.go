@@ -19,7 +19,6 @@ import (
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // A report's rows are its sender's whole present list. So a follow-up begins with what its
@@ -42,7 +41,7 @@ func (m *Message) inheritTold(chosen hotline.TLP, fallback hotline.Body) hotline
 // takeOutValues removes the values under "wrong" and "remove" from what a follow-up inherits and
 // from the lists among its answers, and plans the retractions that clear the wrong ones.
 func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.Input, hotline.Body, error) {
-	wrong := plan.Values(slices.Compact(slices.Sorted(slices.Values(in.Wrong))))
+	wrong := plan.TypedValues(slices.Compact(slices.Sorted(slices.Values(in.Wrong))))
 	all := slices.Concat(wrong, in.Remove)
 	if len(all) == 0 {
 		return in, inherited, nil
@@ -56,11 +55,11 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 		if i < len(wrong) {
 			name = schema.Wrong
 		}
-		if m.told == nil || !slices.ContainsFunc(plan.Correct(m.known.Case, m.To, plan.Values{value}).Retract,
+		if m.told == nil || !slices.ContainsFunc(plan.Correct(m.known.Case, m.To, plan.TypedValues{value}).Retract,
 			func(e *history.Entry) bool { // what stands only in words can be wrong, but is on no list
-				return name == schema.Wrong || len(plan.Values{value}.ListedIn(e.Statement, e.Body)) > 0
+				return name == schema.Wrong || len(plan.TypedValues{value}.ListedIn(e.Statement, e.Body)) > 0
 			}) {
-			return nil, nil, fault.WithHint(fault.SayWrong(name, "not-listed", "text", view.OneLine(value)),
+			return nil, nil, fault.WithHint(fault.SayWrong(name, "not-listed", "text", prose.OneLine(value)),
 				"hotline show "+m.Re.Short()+" lists the addresses of the case")
 		}
 	}
@@ -81,7 +80,7 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 	return in, rest.Body(), nil
 }
 
-func (m *Message) planCorrection(wrong plan.Values) {
+func (m *Message) planCorrection(wrong plan.TypedValues) {
 	correct := plan.Correct
 	if slices.Contains(casefile.SaidAnew, m.Kind) {
 		correct = plan.CorrectUnwarned
@@ -115,7 +114,7 @@ func NoteUnusedReleaser(m *Message, name string) {
 // messageCorrection is the part of a message that takes back wrong values.
 type messageCorrection struct {
 	plan.Correction
-	wrong plan.Values
+	wrong plan.TypedValues
 }
 
 // without returns the rows that remain of t.
@@ -128,9 +127,9 @@ func (m *Message) withoutOtherRounds(t hotline.Traffic) hotline.Traffic {
 	if m.correction.Round == nil {
 		return t
 	}
-	own := m.correction.without(view.TrafficOf(m.correction.Round.Body))
+	own := m.correction.without(history.TrafficOf(m.correction.Round.Body))
 	for _, e := range m.known.Case.Rounds(m.known.Case.Standing()) {
-		other := m.correction.without(view.TrafficOf(e.Body))
+		other := m.correction.without(history.TrafficOf(e.Body))
 		t.Rows = seq.Without(t.Rows, seq.Without(other.Rows, own.Rows...)...)
 	}
 	t.Omitted = own.Omitted
@@ -184,12 +183,12 @@ func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {
 // VerifyCorrection works out the correction of m again from the values that its drafted retractions
 // name, and refuses parts that differ. They keep old labels and skip the check of addresses, so
 // they must hold nothing of the drafter's own.
-func (s *Composer) VerifyCorrection(m *Message, d *view.Draft) error {
+func (s *Composer) VerifyCorrection(m *Message, d *history.Draft) error {
 	parts := draft.CorrectionParts(d)
 	if len(parts) == 0 {
 		return nil
 	}
-	var wrong plan.Values
+	var wrong plan.TypedValues
 	for _, x := range parts {
 		if x.Statement.Header.Kind != hotline.KindRetract {
 			continue // the words of a restatement may quote anything
@@ -231,9 +230,9 @@ func (s *Composer) searchLinkedCases(m *Message) {
 
 // restates reports whether the supplement itself says all that r would, to the same readers.
 func (m *Message) restates(r *plan.Restatement) bool {
-	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
+	facts := cmp.Or(history.IncidentFactsOf(m.Body), new(hotline.Facts))
 	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && len(r.Details) == 0 && r.TLP == m.TLP &&
-		seq.Covers(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
+		seq.Covers(history.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
 		seq.Covers(facts.Indicators, r.Facts.Indicators) && seq.Covers(facts.Networks, r.Facts.Networks)
 }
 

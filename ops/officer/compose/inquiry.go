@@ -15,10 +15,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // completeInquiryOrReply adds the parts of a body that belong to requests, and checks the codes
@@ -46,7 +44,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 			return fault.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
 		book := form.CodebookFor(b.Language)
-		if b.Text == view.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
+		if b.Text == history.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
 			b.Text = cmp.Or(sayWhoseResult(s, m, r.Ground, book), b.Text) // the officer has written no words
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
@@ -56,7 +54,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		if in.Attendance != 0 && request.Kind != hotline.KindConsult {
 			return fault.SayWrong(prose.AttendanceField, "no-call")
 		}
-		if n := view.TrafficOf(request.Body).Omitted; n > 0 && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultDone) {
+		if n := history.TrafficOf(request.Body).Omitted; n > 0 && form.HasOutcomeWithResult(m.Outcomes, hotline.ResultDone) {
 			m.addRemark("reply-sample", "count", strconv.FormatUint(n, 10))
 		}
 		return checkOutcomes(m, request.Statement.Header.Requests)
@@ -112,7 +110,7 @@ func (s *Composer) awaitsLostReply(f *casefile.File, x *casefile.Statement, to [
 	if x == nil || x.Kind != hotline.KindInquiry || x.From != s.Party() || len(to) != 1 {
 		return false
 	}
-	return f.Confirmable(s.Party(), to[0]) == nil && f.AbsenceOf(profile.Viewpoint(&s.Profile), to[0], x.ID).HasLostLog()
+	return f.Confirmable(s.Party(), to[0]) == nil && f.AbsenceOf(s.Viewpoint(), to[0], x.ID).HasLostLog()
 }
 
 // repliedInsteadOf returns the corrected version of an inquiry, if only that has got a reply. The
@@ -139,7 +137,7 @@ func (m *Message) stillSeen(answer []string) (t hotline.Traffic, _ error) {
 	replaced := history.ReplacedBy(m.known.Case, m.To[0])
 	for _, typed := range answer {
 		if !slices.ContainsFunc(replaced, func(l indicators.Listing) bool { return history.Names(l.Row.Source, typed) }) {
-			return t, fault.SayWrong(schema.StillSeen, "not-taken-back", "text", view.OneLine(typed))
+			return t, fault.SayWrong(schema.StillSeen, "not-taken-back", "text", prose.OneLine(typed))
 		}
 	}
 	for _, l := range replaced {
@@ -179,7 +177,7 @@ func (m *Message) addDisputedRemark() {
 // sayAsPhrase turns a confirmation into its phrase, which follows any words of the officer.
 func (m *Message) sayAsPhrase() {
 	b, phrase := m.Body.(*hotline.Information), casefile.Phrase(m.Confirms)
-	if b.Text == view.OutcomesAsText(form.CodebookFor(b.Language), nil, m.Confirms) {
+	if b.Text == history.OutcomesAsText(form.CodebookFor(b.Language), nil, m.Confirms) {
 		b.Text, b.Language = phrase, string(codebook.English)
 	} else {
 		b.Text += "\n" + phrase
@@ -224,7 +222,7 @@ func sayWhoseResult(s *Composer, m *Message, ground uint8, book *codebook.Book) 
 
 // passesRefusalBack reports whether all refusals in a reply are those of a further party. An
 // officer who gives another ground than that party did refuses in our own name.
-func (m *Message) passesRefusalBack(back *view.ReplyState, ground uint8) bool {
+func (m *Message) passesRefusalBack(back *history.ReplyState, ground uint8) bool {
 	if back == nil || back.OwnRefusal {
 		return false
 	}
@@ -232,7 +230,7 @@ func (m *Message) passesRefusalBack(back *view.ReplyState, ground uint8) bool {
 		return false
 	}
 	return !slices.ContainsFunc(m.Outcomes, func(o hotline.Outcome) bool {
-		return o.Result == hotline.ResultRefused && !slices.Contains(back.Outcomes, view.Outcome{Request: o.Request, Result: o.Result})
+		return o.Result == hotline.ResultRefused && !slices.Contains(back.Outcomes, history.Outcome{Request: o.Request, Result: o.Result})
 	})
 }
 
@@ -277,7 +275,7 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 	}
 	q.Incident, q.Severity = cmp.Or(q.Incident, asked.Incident), cmp.Or(q.Severity, asked.Severity)
 	if len(hotline.TrafficOf(q).Rows) == 0 {
-		m.addRemark("onward-no-address", "parties", view.JoinParties(m.To))
+		m.addRemark("onward-no-address", "parties", prose.JoinParties(m.To))
 	}
 	remarkOnSecondCase(s, m)
 	if asked.PassOn && len(q.Typed) == 0 {
@@ -313,7 +311,7 @@ func remarkOnSecondCase(s *Composer, m *Message) {
 		ours, theirs := f.Opening(), s.From.Earlier.Find(f.Origin(s.Party()))
 		isEarlier := theirs != nil && theirs.ID != s.From.Onward.ID && theirs.From == s.From.Onward.From
 		if isEarlier && f.Stands(ours) && seq.Overlap(ours.To, m.To) && seq.Overlap(ours.Requests, m.Requests) {
-			m.addRemark("onward-again", "id", ours.ID.Short(), "parties", view.JoinParties(ours.To))
+			m.addRemark("onward-again", "id", ours.ID.Short(), "parties", prose.JoinParties(ours.To))
 			return
 		}
 	}
@@ -350,7 +348,7 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 		theirs.Rows = slices.DeleteFunc(slices.Clone(theirs.Rows), func(r hotline.TrafficRow) bool {
 			return slices.Contains(wrong, r.Source)
 		})
-		all = plan.Merge(all, theirs)
+		all = plan.MergeSamples(all, theirs)
 		history.ReadUndated(&m.undated, e.Body)
 	}
 	if since > 0 { // If not all rounds fit, the oldest rows are cut.

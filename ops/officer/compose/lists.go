@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
-	"example.org/hotline/ops/officer/view"
 )
 
 // A statement has room for only a sample of a flood's sources. The list of all follows as evidence,
@@ -37,12 +36,12 @@ func RetractedWith(m *Message) []*history.Entry {
 	if subject == nil {
 		return all
 	}
-	standing := slices.DeleteFunc(sources.Requests(c.File, subject), c.File.Retracted)
+	standing := slices.DeleteFunc(sources.FloodRequests(c.File, subject), c.File.Retracted)
 	if len(standing) != 1 || standing[0] != subject {
 		return all
 	}
 	for _, e := range c.Ours(hotline.KindInformation) {
-		if slices.Equal(e.To, subject.To) && len(view.TrafficOf(e.Body).Rows) > 0 {
+		if slices.Equal(e.To, subject.To) && len(history.TrafficOf(e.Body).Rows) > 0 {
 			all = append(all, e)
 			all = append(all, c.ListsOf(e.ID)...)
 		}

@@ -14,8 +14,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/policy"
-	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Message holds the choices of an officer for a statement. Prepare adds the rest of the header.
@@ -93,7 +91,7 @@ func NeedsCheck(m *Message) bool {
 	case hotline.KindNetworks, hotline.KindLadder:
 		return false
 	case hotline.KindAcknowledgement:
-		return view.TextOf(m.Body) != ""
+		return history.TextOf(m.Body) != ""
 	}
 	return true
 }
@@ -151,7 +149,7 @@ func WrongOf(m *Message) []string { return m.correction.wrong }
 // LostTargets returns a row for each target that the correction of m takes back, although it does
 // not call the target wrong.
 func LostTargets(m *Message) []hotline.TrafficRow {
-	return m.correction.wrong.LostTargets(m.correction.Retract, view.TrafficOf(m.Body).Rows)
+	return m.correction.wrong.LostTargets(m.correction.Retract, history.TrafficOf(m.Body).Rows)
 }
 
 // NotifiesAll reports whether m is an assessment in which the officer has named Everybody.
@@ -261,7 +259,7 @@ func (s *Composer) ExpandEverybodyToParties(m *Message) {
 	}
 	*list, m.toAll = nil, true
 	var skipped []string
-	for _, c := range profile.AddresseeChoices(&s.Profile, m.Kind, m.Status) {
+	for _, c := range s.AddresseeChoices(m.Kind, m.Status) {
 		p := hotline.Party(c.Answer)
 		if s.Documents.Directory(p) != nil {
 			*list = append(*list, p)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // addDerivedBodyFields adds the parts of a body that do not come from answers, such as a question's
@@ -50,7 +50,7 @@ func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotl
 // issue would tell every reader that it may count.
 func CheckStillOpen(m *Message, now hotline.Time) error {
 	if m.openUntil != 0 && m.openUntil <= now {
-		return fault.Say(hotline.CodeNotOwed, "", "vote-closed", "time", view.Clock(m.openUntil))
+		return fault.Say(hotline.CodeNotOwed, "", "vote-closed", "time", prose.Clock(m.openUntil))
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 			"count", votes)
 	}
 	if q.Validate() == nil {
-		m.addRemark("votes-needed", "option", view.OneLine(q.Options[0]), "need", strconv.Itoa(q.Share.Of(len(voters))),
+		m.addRemark("votes-needed", "option", prose.OneLine(q.Options[0]), "need", strconv.Itoa(q.Share.Of(len(voters))),
 			"count", strconv.Itoa(len(voters)))
 	}
 	if len(to) <= hotline.MaxAddressees {
@@ -114,7 +114,7 @@ func (s *Composer) countAndAddressTally(m *Message) error {
 			"most", hotline.MaxAddressees)
 	case s.Time() < n.Closes:
 		return fault.Say(hotline.CodeNotOwed, "hotline question show "+st.ID.Short()+" shows the count", "tally-early",
-			"time", view.Clock(n.Closes))
+			"time", prose.Clock(n.Closes))
 	}
 	m.Re, m.digest, m.Body = nil, st.Header.Digest, n.Tally()
 	m.To = slices.DeleteFunc(s.FilterAddressable(n.Asked),

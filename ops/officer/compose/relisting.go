@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // A victim's correction replaces several statements with one. That one may lack room for all their
@@ -26,9 +25,9 @@ func UnsaidBy(m *Message) (list []history.Told) {
 		rest := history.Told{TLP: same[0].Label()}
 		for _, e := range same {
 			if !slices.Contains(m.correction.Earlier, e) {
-				rest.Traffic.Rows = seq.Union(rest.Traffic.Rows, view.TrafficOf(e.Body).Rows)
+				rest.Traffic.Rows = seq.Union(rest.Traffic.Rows, history.TrafficOf(e.Body).Rows)
 			}
-			if facts := view.IncidentFactsOf(e.Body); facts != nil {
+			if facts := history.IncidentFactsOf(e.Body); facts != nil {
 				values := casefile.Listed(&hotline.Information{Facts: facts})
 				rest.Facts.Indicators = seq.Union(rest.Facts.Indicators, seq.Without(values, facts.Networks...))
 				rest.Facts.Networks = seq.Union(rest.Facts.Networks, facts.Networks)
@@ -59,7 +58,7 @@ func (m *Message) bodiesThatStay(label hotline.TLP) (list []hotline.Body) {
 }
 
 func dropListed(t *history.Told, body hotline.Body) {
-	t.Traffic.Rows = seq.Without(t.Traffic.Rows, view.TrafficOf(body).Rows...)
+	t.Traffic.Rows = seq.Without(t.Traffic.Rows, history.TrafficOf(body).Rows...)
 	listed := casefile.Listed(body)
 	t.Facts.Indicators = seq.Without(t.Facts.Indicators, listed...)
 	t.Facts.Networks = seq.Without(t.Facts.Networks, listed...)
@@ -85,7 +84,7 @@ func (s *Composer) Relistings(m *Message) (list []*Message, err error) {
 			Precedence: hotline.Routine, Body: newRelisting(), undated: m.known.Case.Undated()}
 		rows := m.correction.wrong.TakeBackFromList(e.Listed)
 		x.correction.Relist, x.retractsWith = rows, ReleaserOfRelist(m)
-		sample := x.correction.sampleOfRelist(m.correction.without(view.TrafficOf(e.Body)), hotline.Traffic{})
+		sample := x.correction.sampleOfRelist(m.correction.without(history.TrafficOf(e.Body)), hotline.Traffic{})
 		if err := s.setTraffic(x, sample, nil, nil); err != nil {
 			return nil, err
 		}

@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -50,7 +50,7 @@ func Remarks(m *Message, b *codebook.Book, listed bool) (list []string) {
 // addPastedRowsRemarks tells the author what was guessed in their text, and what was not used.
 func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 	for _, x := range reading.Unread(p) {
-		switch where := []string{"line", strconv.Itoa(x.Line), "text", view.OneLine(x.Text)}; x.Cause {
+		switch where := []string{"line", strconv.Itoa(x.Line), "text", prose.OneLine(x.Text)}; x.Cause {
 		case values.PortSide:
 			m.addRemark("rows-unread-port", append(where, "target", correction.PortOfTarget, "source", correction.PortOfSource)...)
 		case values.UnknownDate:
@@ -65,7 +65,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 	}
 	isUnread := func(row reading.Row) bool { return row.Unread != nil && row.Unread[0].Cause != values.PortSide }
 	if rows := slices.DeleteFunc(p.With(values.NoTime), isUnread); len(rows) > 0 {
-		m.addRemark("rows-undated", "count", strconv.Itoa(len(rows)), "time", view.Clock(rows[0].First))
+		m.addRemark("rows-undated", "count", strconv.Itoa(len(rows)), "time", prose.Clock(rows[0].First))
 	}
 	if len(p.With(values.GuessedZone)) > 0 {
 		m.addRemark("rows-unzoned")
@@ -100,7 +100,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 func (m *Message) addListRemark(name string, items []string) {
 	const most = 24
 	if list := seq.Abridge(seq.Unique(items), most); list != nil {
-		m.addRemark(name, "list", view.OneLine(strings.Join(list, ", ")))
+		m.addRemark(name, "list", prose.OneLine(strings.Join(list, ", ")))
 	}
 }
 
@@ -114,7 +114,7 @@ func (m *Message) addFutureRowsRemark(t hotline.Traffic, now hotline.Time) {
 		}
 	}
 	if count > 0 {
-		m.addRemark("rows-future", "count", strconv.Itoa(count), "time", view.Clock(latest))
+		m.addRemark("rows-future", "count", strconv.Itoa(count), "time", prose.Clock(latest))
 	}
 }
 
@@ -128,14 +128,14 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 		addr := history.Addr(row.Target)
 		owners := r.Owners.Of(addr)
 		settled := r.Owners.Settled(addr)
-		c := cause{"rows-other", view.JoinParties(owners)}
+		c := cause{"rows-other", prose.JoinParties(owners)}
 		switch isKept := slices.Contains(kept.Rows, row); {
 		case isKept && !settled && len(owners) == 1 && owners[0] != r.Case.Self:
 			c.name = "rows-listed"
 		case isKept, row.Target == "":
 			continue
 		case len(owners) == 0 && r.Owners.ClaimsElsewhere(addr) != nil:
-			c.parties = view.JoinParties(seq.Unique(seq.Map(r.Owners.ClaimsElsewhere(addr),
+			c.parties = prose.JoinParties(seq.Unique(seq.Map(r.Owners.ClaimsElsewhere(addr),
 				func(x history.Claim) hotline.Party { return x.Party })))
 		case len(owners) == 0:
 			c.name = "rows-unlisted"
@@ -158,7 +158,7 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 func (m *Message) addDoubtRemark(in *form.Input, entered, all hotline.Traffic) {
 	rows := entered.Rows
 	if m.Hit != nil {
-		rows = slices.Concat(rows, ends.RowsOf(m.Hit))
+		rows = slices.Concat(rows, ends.RowsOfHit(m.Hit))
 	} else if m.Kind == hotline.KindAssessment && m.known.Case.Adopts() == "" {
 		rows = all.Rows
 	}

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
 )
 
 // keepLabelsOfRows sees to it that no row which the program has repeated gets a wider label than
@@ -53,7 +52,7 @@ func widestLabels(cases []*history.Case) map[hotline.TrafficRow]hotline.TLP {
 			if len(e.To) == 0 {
 				continue
 			}
-			t := view.TrafficOf(e.Body)
+			t := history.TrafficOf(e.Body)
 			for _, row := range slices.Concat(t.Rows, t.WithoutTargets().Rows) {
 				labels[row] = max(labels[row], e.Label())
 			}

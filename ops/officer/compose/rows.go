@@ -20,9 +20,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // This file decides which observations (rows of observed traffic) a statement holds (SPEC §6.16).
@@ -52,7 +51,7 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 		return err
 	}
 	if len(repeated.Rows) > 0 {
-		all, meant = plan.Merge(repeated, all), true
+		all, meant = plan.MergeSamples(repeated, all), true
 	}
 	if (m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert) && c.Adopts() == "" {
 		all = in.Refers.Ends.Turn(all) // the detection may have been signed before the officer knew
@@ -89,7 +88,7 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 				return err
 			}
 		} else {
-			m.addRemark("rows-shared", "parties", view.JoinParties(readers))
+			m.addRemark("rows-shared", "parties", prose.JoinParties(readers))
 		}
 		t = t.WithoutTargets()
 	}
@@ -113,23 +112,23 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 	switch {
 	case m.Kind == hotline.KindDetection && len(entered.Rows) > 0:
 		// A detection's own observations take the place of its hit's, so they must include those.
-		return plan.Merge(entered, c.Traffic), given
+		return plan.MergeSamples(entered, c.Traffic), given
 	case m.Kind == hotline.KindDetection && len(hotline.TrafficOf(m.asked).Rows) > len(c.Traffic.Rows):
 		return hotline.TrafficOf(m.asked), given
 	case form.IsFollowUp(m.Kind) && len(entered.Rows) > 0 && !in.WholeBody:
-		return plan.FollowUpTraffic(view.TrafficOf(inherited), entered), given
+		return plan.FollowUpTraffic(history.TrafficOf(inherited), entered), given
 	case given, m.Kind == hotline.KindDetection:
 	case m.Kind == hotline.KindInquiry && m.Hit != nil:
 		return c.Traffic, m.Hit.Direction == hotline.HitInbound
 	case m.Kind == hotline.KindInquiry && len(m.Requests) > 0 && len(m.To) == 1:
 		// The addressee knows these rows, but can pass on only what the inquiry holds.
-		return m.correction.without(plan.Merge(c.ReportedBy(m.To[0]), history.LastSentTo(c, m.To[0]))), true
+		return m.correction.without(plan.MergeSamples(c.ReportedBy(m.To[0]), history.LastSentTo(c, m.To[0]))), true
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
-		return draft.Observed(c), false
+		return draft.ObservedRows(c), false
 	case m.Kind == hotline.KindAlert:
-		return draft.TakenBack(c).TakeBackFromTraffic(plan.AlertTraffic(c, m.To, in.Targets != nil)), false
+		return draft.ValuesTakenBack(c).TakeBackFromTraffic(plan.AlertTraffic(c, m.To, in.Targets != nil)), false
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
-		return view.TrafficOf(inherited), false
+		return history.TrafficOf(inherited), false
 	}
 	return entered, given
 }
@@ -144,7 +143,7 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 	case len(m.To) == 1 && s.From.Report != nil && !given:
 		for _, e := range s.From.Copied() {
 			history.ReadUndated(&m.undated, e.Body)
-			t = plan.Merge(t, view.TrafficOf(e.Body))
+			t = plan.MergeSamples(t, history.TrafficOf(e.Body))
 		}
 		t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool {
 			owners := cmp.Or(s.From.Owners, new(history.Owners)).Of(history.Addr(row.Source))
@@ -253,12 +252,12 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 		if owners == nil {
 			return ""
 		}
-		return view.JoinParties(owners.Of(history.Addr(row.Target)))
+		return prose.JoinParties(owners.Of(history.Addr(row.Target)))
 	}
 	if len(t.Rows) > hotline.MaxTrafficRows/2 {
 		// The limit can be reached early, because before suite 3 observations count against the
 		// limit on indicators.
-		t.Rows = plan.InTurns(plan.ByEnds(t.Rows), partyOf)
+		t.Rows = plan.OrderInTurns(plan.OrderByEnds(t.Rows), partyOf)
 	}
 	values.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
@@ -302,7 +301,7 @@ func (s *Composer) enteredTraffic(m *Message, in *form.Input) (_ hotline.Traffic
 		return hotline.Traffic{}, false, err
 	}
 	m.addPastedRowsRemarks(p)
-	m.addFutureRowsRemark(plan.Merge(p.Traffic(), c.Traffic), s.Time())
+	m.addFutureRowsRemark(plan.MergeSamples(p.Traffic(), c.Traffic), s.Time())
 	for _, row := range p.Rows {
 		if in.IsLog && row.Guessed&values.NoTime == 0 {
 			m.logged = append(m.logged, row.TrafficRow)
@@ -335,8 +334,8 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
 	c := reading.Context{Now: s.Time().Std(), Inbound: inbound}
-	var territory networks.Table // A large state has 40,000 networks, and a log a million lines.
-	for _, network := range profile.OurNetworks(&s.Profile) {
+	var territory networks.Networks // A large state has 40,000 networks, and a log a million lines.
+	for _, network := range s.OurNetworks() {
 		territory.Add(network)
 	}
 	if territory.Len() > 0 {
@@ -384,7 +383,7 @@ func (s *Composer) checkEndsAreSeen(in *form.Input, entered hotline.Traffic) err
 	said := in.Refers.Ends
 	for i, named := range [][]string{said.Attackers, said.Victims, said.Bystanders} {
 		if unseen := seq.Without(named, seen...); len(unseen) > 0 {
-			return fault.SayWrong(ends.Fields[i], "end-unseen", "address", unseen[0])
+			return fault.SayWrong(ends.EndFields[i], "end-unseen", "address", unseen[0])
 		}
 	}
 	return nil
@@ -401,7 +400,7 @@ func (m *Message) applyPastedMarks(marks values.Marks, in *form.Input) error {
 		m.addRemark("rows-label-wider", "tlp", marks.Label.String())
 	}
 	if marks.UnknownLabel != "" {
-		m.addRemark("rows-label-unknown", "text", view.OneLine(marks.UnknownLabel))
+		m.addRemark("rows-label-unknown", "text", prose.OneLine(marks.UnknownLabel))
 	}
 	switch {
 	case marks.Status == "" || marks.Status == m.Status.String():

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -82,7 +81,7 @@ func (s *Composer) noteTyped(m *Message, in *form.Input, inherited hotline.Body)
 		return
 	}
 	proposed := history.Texts(inherited)
-	if facts := view.FactsOf(inherited); facts != nil {
+	if facts := history.FactsOf(inherited); facts != nil {
 		proposed = append(proposed, schema.Labels(facts)...)
 	}
 	if h := m.known.Case.Hit; h != nil && m.Kind == hotline.KindAssessment {

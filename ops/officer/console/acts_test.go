@@ -9,7 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
@@ -35,7 +36,7 @@ func (b *farBrowser) signForm(path string, form []string, texts ...string) {
 
 func (b *farBrowser) caseOf(st *hotline.Statement) *view.Case {
 	b.Helper()
-	c, err := b.session().Reader().Case(b.Context(), new(officer.Cases), *st.InCase(), 0)
+	c, err := b.session().Reader().Case(b.Context(), new(cases.Index), *st.InCase(), 0)
 	b.must(err)
 	return c
 }
@@ -93,7 +94,7 @@ func TestVictimAddsAndCorrects(t *testing.T) {
 		c := xa.caseOf(q)
 		anew := c.Words[0].Stop
 		if got := casefile.Listed(anew.Body); anew.ID == q.ID || !slices.Equal(got, []string{secondHost, thirdHost}) ||
-			view.TitleOf(anew.Body) != "Water works" || anew.TLP != hotline.TLPAmberStrict || c.File.TakenBack() {
+			history.TitleOf(anew.Body) != "Water works" || anew.TLP != hotline.TLPAmberStrict || c.File.TakenBack() {
 			xa.Errorf("the new request lists %q: %+v", got, anew.Statement)
 		}
 		xb.signForm(action, []string{"about", id, "wrong", secondHost})
@@ -148,7 +149,7 @@ func TestRequestFollowsThirdStatesReport(t *testing.T) {
 				!slices.Equal(h.Requests, []hotline.Request{hotline.RequestStop}) {
 				t.Errorf("%s: the request is %+v", label, h)
 			}
-			if got := casefile.Listed(body); !slices.Equal(got, sources) || strings.Contains(view.TitleOf(body)+view.TextOf(body), "XC") {
+			if got := casefile.Listed(body); !slices.Equal(got, sources) || strings.Contains(history.TitleOf(body)+history.TextOf(body), "XC") {
 				t.Errorf("%s: the request lists %q, and says %+v", label, got, body)
 			}
 			if sources != nil {

@@ -10,9 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -53,7 +52,7 @@ func TestAddedSourceIsAnAttack(t *testing.T) {
 		q := xb.send(hotline.KindInquiry, report, "to=XA", "request=stop", "question=Stop this one too.")
 		_, _, body, err := xb.session().Reader().Read(xb.Context(), q.ID.String())
 		xb.must(err)
-		if rows := view.TrafficOf(body).Rows; len(rows) != 2 || q.Header.TLP != hotline.TLPAmber {
+		if rows := history.TrafficOf(body).Rows; len(rows) != 2 || q.Header.TLP != hotline.TLPAmber {
 			xb.Errorf("the request has %v under %s", rows, q.Header.TLP)
 		}
 		xb.shows("status", "Reported by XC", "!Ask to stop it")
@@ -323,8 +322,8 @@ func TestCasesFollowAThirdStatesReports(t *testing.T) {
 		for _, state := range []string{"ongoing", "ended", "ongoing"} {
 			p.desks["XC"].send(hotline.KindThirdPartyReport, nil, "case="+p.id.ID.String(), "to=XB", "concerned=XA",
 				"state="+state, "text=News.")
-			_, err := i.Cases.Read(p.Context(), i.Session)
-			list := i.Profile().ListCases(&i.Cases, cases.CaseFilter{Open: true}, nil, 1)
+			_, err := i.Cases.Read(p.Context(), i.Session.Connection(), i.Session.Time())
+			list := i.Cases.List(i.Profile().Viewpoint(), cases.CaseFilter{Open: true}, nil, 1)
 			if err != nil || (list.Total == 1) != (state == "ongoing") {
 				p.Errorf("%s: %d open cases, %v", state, list.Total, err)
 			}
@@ -341,9 +340,9 @@ func TestCasesFollowFinalReports(t *testing.T) {
 				alert := p.newest("XB", hotline.KindAlert).Statement
 				p.desks["XA"].send(hotline.KindFinal, alert, "state="+state, "text=That is all.")
 				p.acknowledge()
-				i, index := p.desks["XB"].session(), new(officer.Cases)
-				_, err := index.Read(p.Context(), i.Session)
-				list := i.Profile().ListCases(index, cases.CaseFilter{Open: true}, nil, 1)
+				i, index := p.desks["XB"].session(), new(cases.Index)
+				_, err := index.Read(p.Context(), i.Session.Connection(), i.Session.Time())
+				list := index.List(i.Profile().Viewpoint(), cases.CaseFilter{Open: true}, nil, 1)
 				if err != nil || list.Total != want {
 					p.Errorf("%d open cases, want %d: %v", list.Total, want, err)
 				}

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
@@ -98,7 +99,7 @@ func (b *farBrowser) shows(path string, texts ...string) {
 		v, err := r.StatusWithAllDuties(b.Context())
 		b.must(err)
 		o := r.Overview(b.Context(), v, nil)
-		o.Attacks, o.UnreadCases, err = r.Attacks(b.Context(), new(officer.Cases), v)
+		o.Attacks, o.UnreadCases, err = r.Attacks(b.Context(), new(cases.Index), v)
 		b.must(err)
 		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
 	} else {
@@ -194,7 +195,7 @@ func TestVictimHasTheLastWord(t *testing.T) {
 			b.do("press", anyTrips, "/traffic/hotline", "case", alert.ID.String(), "to", "XA", "traffic", word)
 			b.do("sign", anyTrips, b.next, "do", "sign")
 			time.Sleep(5 * time.Second)
-			c, err := b.session().Reader().Case(b.Context(), new(officer.Cases), *alert.InCase(), 0)
+			c, err := b.session().Reader().Case(b.Context(), new(cases.Index), *alert.InCase(), 0)
 			b.must(err)
 			xa.acknowledge(alert)
 			return &c.Entries[len(c.Entries)-1].Header
@@ -221,7 +222,7 @@ func TestVictimHasTheLastWord(t *testing.T) {
 			xb.Fatalf("the request: %+v", h)
 		}
 		xb.shows(path, `!value="stop"`)
-		c, err := xa.session().Reader().Case(xa.Context(), new(officer.Cases), *alert.InCase(), 0)
+		c, err := xa.session().Reader().Case(xa.Context(), new(cases.Index), *alert.InCase(), 0)
 		xa.must(err)
 		xa.send(hotline.KindReply, &hotline.Statement{ID: c.Words[0].Stop.ID}, "outcome=stop=done")
 		xb.acknowledge(alert)
@@ -355,7 +356,7 @@ func TestCorrectionKeepsARemoval(t *testing.T) {
 				xa.send(hotline.KindSupplement, alert, change)
 			}
 			for _, text := range []string{"Nothing new.", "Still nothing."} {
-				c, err := xb.session().Reader().Case(xb.Context(), new(officer.Cases), *alert.InCase(), 0)
+				c, err := xb.session().Reader().Case(xb.Context(), new(cases.Index), *alert.InCase(), 0)
 				xb.must(err)
 				if a := c.Addresses; len(a) != 2 || a[0].State != indicators.NoLongerListed || a[1].State != indicators.Retracted {
 					xb.Errorf("%s: the receiver has %+v", format, a)

@@ -170,15 +170,15 @@ func (b *bed) Refresh() {
 // session opens the session of an officer with a key file, as the command does.
 func (b *bed) session(g *fakeGroup, post string) *officer.Session {
 	b.Helper()
-	home := b.TempDir()
-	b.writeKey(home, keys.PurposeOfficer, b.XA.Officer(post))
+	homeDir := b.TempDir()
+	b.writeKey(homeDir, keys.PurposeOfficer, b.XA.Officer(post))
 	settings := fmt.Sprintf("party = 'XA'\nofficer = %q\nkey = 'officer.key'\ndocuments = %q\nconvention = %q\n",
 		b.XA.Name(post), b.writeDocuments(g.documents), b.XA.Convention.ID) + b.profile
 	if g.relay != nil {
 		settings += fmt.Sprintf("node = ['XA-1=%s']\n", g.relay.addr)
 	}
-	b.must(os.WriteFile(filepath.Join(home, profile.SettingsFile), []byte(settings), 0o600))
-	s, err := officer.Open(b.Context(), officer.Options{Home: home, Now: b.Now, Warn: func(err error) { b.Error(err) },
+	b.must(os.WriteFile(filepath.Join(homeDir, profile.SettingsFile), []byte(settings), 0o600))
+	s, err := officer.Open(b.Context(), officer.Options{Home: homeDir, Now: b.Now, Warn: func(err error) { b.Error(err) },
 		Ask: func(string) ([]byte, error) { return []byte(passphrase), nil }})
 	b.must(err)
 	b.Cleanup(s.Close)

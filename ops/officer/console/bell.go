@@ -21,7 +21,7 @@ func (c *Console) handleSoundHeartbeat(w http.ResponseWriter, _ *http.Request) {
 
 // bellLoop checks each second whether the terminal has to ring, until ctx ends.
 func (c *Console) bellLoop(ctx context.Context) {
-	for sleep.For(ctx, time.Second) {
+	for sleep.Sleep(ctx, time.Second) {
 		c.ringIfNoBrowserListens()
 	}
 }

@@ -45,7 +45,7 @@ type Console struct {
 	auth        *auth.Authenticator
 	subscribers session.Subscribers
 	bell        terminalBell
-	typed       unsent.Texts
+	typed       unsent.TypedTexts
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64
 }

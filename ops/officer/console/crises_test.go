@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/quick"
 )
@@ -169,7 +169,7 @@ func (c *crisis) checkRow(name, row string, l *notedLine) {
 
 // checkReleasedRows compares Now with the rows that programs of release 0.12 can still make.
 func (c *crisis) checkReleasedRows(now overview) {
-	rows, _, err := c.operator.Reader().Attacks(c.Context(), new(officer.Cases), c.Group.Status())
+	rows, _, err := c.operator.Reader().Attacks(c.Context(), new(cases.Index), c.Group.Status())
 	c.must(err)
 	p := &view.Formatter{Book: codebook.Open(codebook.English)}
 	for _, a := range rows {

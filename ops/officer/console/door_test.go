@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -208,8 +208,8 @@ func (b *bed) signForm(page *shown, act hotline.Kind, origin, victim hotline.Par
 // checkExports checks the exports that the reader of a statement would make.
 func checkExports(t *testing.T, st *hotline.Statement, body hotline.Body, seen sighting, near, victim string) {
 	t.Helper()
-	r := indicators.Of(st, view.IncidentFactsOf(body), "", "")
-	r.Traffic, r.Reporter = view.TrafficOf(body), "Team <abuse@cert.example>"
+	r := indicators.Of(st, history.IncidentFactsOf(body), "", "")
+	r.Traffic, r.Reporter = history.TrafficOf(body), "Team <abuse@cert.example>"
 	var blocked, accused []string
 	for _, format := range []string{indicators.MISP, indicators.STIX} {
 		data, err := indicators.Write(format, r)
@@ -289,11 +289,11 @@ func TestDoorTurnsAHit(t *testing.T) {
 	b.must(err)
 	var told []string
 	for _, d := range drafts {
-		for _, part := range append([]*view.Draft{&d}, d.Further...) {
-			rows, to := view.TrafficOf(part.Body).Rows, part.Statement.Header.To[0]
+		for _, part := range append([]*history.Draft{&d}, d.Further...) {
+			rows, to := history.TrafficOf(part.Body).Rows, part.Statement.Header.To[0]
 			if len(rows) != 1 || rows[0].Source != hosts["XA"] || rows[0].Target != hosts[to] ||
-				!slices.Equal(view.FactsOf(part.Body).Networks, []string{hosts["XA"] + "/32"}) {
-				t.Errorf("%s gets %v and %v", to, rows, view.FactsOf(part.Body).Networks)
+				!slices.Equal(history.FactsOf(part.Body).Networks, []string{hosts["XA"] + "/32"}) {
+				t.Errorf("%s gets %v and %v", to, rows, history.FactsOf(part.Body).Networks)
 			}
 			told = append(told, string(to))
 		}

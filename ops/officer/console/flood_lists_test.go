@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/console/internal/auth"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
 )
@@ -197,7 +197,7 @@ func TestOneReleaseCoversAllRounds(t *testing.T) {
 			t.Helper()
 			drafts, err := releaser.session().Reader().Drafts(t.Context())
 			releaser.must(err)
-			i := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.Header.Kind == kind })
+			i := slices.IndexFunc(drafts, func(d history.Draft) bool { return d.Statement.Header.Kind == kind })
 			review = releaser.refreshed().open("/release/hotline/"+drafts[i].Statement.ID.String(), nil)
 			releaser.signTable(review, "XA")
 			time.Sleep(time.Minute)

@@ -125,7 +125,7 @@ func (b *bed) printStatus(s *officer.Session) string {
 	v, err := s.Reader().StatusWithAllDuties(ctx)
 	b.must(err)
 	o := s.Reader().Overview(ctx, v, nil)
-	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(officer.Cases), v)
+	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(cases.Index), v)
 	b.must(err)
 	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/console/internal/write"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -80,7 +81,7 @@ func (d mobileDesk) ReviewFlood(b *codebook.Book, t *flood.Table) *mobile.DraftR
 	return write.MobileFloodReview(d.request(context.Background(), b), d.current.Load(), t)
 }
 
-func (d mobileDesk) Review(ctx context.Context, b *codebook.Book, draft *view.Draft) *mobile.DraftReview {
+func (d mobileDesk) Review(ctx context.Context, b *codebook.Book, draft *history.Draft) *mobile.DraftReview {
 	return write.MobileReview(d.request(ctx, b), d.current.Load(), draft)
 }
 

@@ -6,9 +6,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/sign"
 )
 
 // Promise: the desk behind a telephone knows of an act before the next screen, without waiting for
@@ -32,7 +32,7 @@ func TestDeskBehindATelephone(t *testing.T) {
 	}
 
 	alert := b.receiveFlashOf(b.XB.Detection(b.Time()), "198.51.100.11")
-	_, err := s.Signer().Note(t.Context(), sign.NewNote{Case: *alert.InCase(), Status: hotline.Actual, Act: hotline.NoteCalls})
+	_, err := s.Signer().Note(t.Context(), officer.NewNote{Case: *alert.InCase(), Status: hotline.Actual, Act: hotline.NoteCalls})
 	b.must(err)
 	window := c.subscribers.Add()
 	<-window // a new window is told at once

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/sign"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -25,7 +25,7 @@ func (m *mobileBed) draftRequest() hotline.ID {
 
 // callDirector has XA-L1 call the duty director to the case of a statement.
 func (b *bed) callDirector(about *hotline.Statement) {
-	call := sign.NewNote{Case: *about.InCase(), Status: hotline.Actual, Act: hotline.NoteCalls}
+	call := officer.NewNote{Case: *about.InCase(), Status: hotline.Actual, Act: hotline.NoteCalls}
 	_, err := b.session(b.Group, "L1").Signer().Note(b.Context(), call)
 	b.must(err)
 }

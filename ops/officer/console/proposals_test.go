@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -50,7 +51,7 @@ func TestCorrectedRequestIsOneAct(t *testing.T) {
 		p.desks["XB"].send(hotline.KindSupplement, p.newest("XB", hotline.KindInquiry).Statement, "wrong="+p.lastHost(),
 			"observation="+p.freshRow())
 		q := p.newest("XA", hotline.KindInquiry)
-		if len(q.Header.Requests) != 2 || view.TitleOf(q.Body) != playTitle ||
+		if len(q.Header.Requests) != 2 || history.TitleOf(q.Body) != playTitle ||
 			casefile.PhraseIn(hotline.KindInquiry, q.Body) != hotline.TrafficEnded {
 			p.Errorf("the new request asks %v, and says %+v", q.Header.Requests, q.Body)
 		}
@@ -140,7 +141,7 @@ func TestReportersTitleStaysWithUs(t *testing.T) {
 func TestFinalReportFindsItsAddressee(t *testing.T) {
 	after(t, (*play).warn, []string{"XC ended", "XA proposed-final", "XA final=ended"}, func(p *play) {
 		for _, state := range []string{"XB", "XC"} {
-			if b := p.newest(state, hotline.KindFinal).Body; view.TitleOf(b) != playTitle || len(casefile.Listed(b)) == 0 {
+			if b := p.newest(state, hotline.KindFinal).Body; history.TitleOf(b) != playTitle || len(casefile.Listed(b)) == 0 {
 				p.Errorf("%s is told %+v", state, b)
 			}
 		}
@@ -256,7 +257,7 @@ func TestFilledInFinalReportTakesWords(t *testing.T) {
 		sheet = xa.press(sheet.signButton(), url.Values{"text": {words}})
 		p.wantAll("the second review", sheet.text(), []string{words})
 		xa.press(sheet.signButton(), nil)
-		if got := view.TextOf(p.newest("XA", hotline.KindFinal).Body); got != words {
+		if got := history.TextOf(p.newest("XA", hotline.KindFinal).Body); got != words {
 			p.Errorf("the report says %q", got)
 		}
 	})

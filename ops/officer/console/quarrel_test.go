@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -100,7 +101,7 @@ func TestMissedDeadlineIsHandedOver(t *testing.T) {
 	b.Until(casePathOf(alert), "Missed deadlines")
 	b.Browser.Post(b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Link("/sheet/"))
 	mark := (&view.Formatter{Book: codebook.Open(codebook.English)}).Mark(
-		view.CaseMark{Kind: view.Missed, Party: "XA", Precedence: hotline.Flash})
+		history.CaseMark{Kind: history.Missed, Party: "XA", Precedence: hotline.Flash})
 	b.Until("/cases", mark)
 	b.Until("/shift", mark+"</b>", "\n  "+mark)
 }

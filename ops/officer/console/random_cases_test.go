@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
 )
 
 // caseGame plays random cases between XA's real group and XB.
@@ -176,10 +176,10 @@ func (c *playedCase) send(st *hotline.Statement) {
 func (c *playedCase) note(st *hotline.Statement) {
 	blind, plain, err := st.OpenSealed(c.XB.Sealing)
 	c.must(err)
-	body, err := view.OpenBody(st, plain, blind[:])
+	body, err := history.OpenBody(st, plain, blind[:])
 	c.must(err)
 	added := &move{Statement: st}
-	if facts := view.FactsOf(body); facts != nil {
+	if facts := history.FactsOf(body); facts != nil {
 		added.lists = facts.Indicators
 	}
 	c.id, c.moves = *st.InCase(), append(c.moves, added)

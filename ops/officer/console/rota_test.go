@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 const rotaPath = "/rota/hotline"
@@ -117,7 +117,7 @@ func TestRotaReviewSaysWhatExportsShow(t *testing.T) {
 	b := newRotaBed(t)
 	review := b.cover("XA-L1", "XA-L2", 24, 36)
 	b.signRota(review)
-	review.Has("in every export of our log", "up to "+view.Clock(b.ladder(0).Until))
+	review.Has("in every export of our log", "up to "+prose.Clock(b.ladder(0).Until))
 }
 
 // Promise: two covers make a swap, and a cover is taken back by another.

@@ -138,7 +138,7 @@ func (e element) reviewButton() element { return e.first("button", "name=do", "v
 func (b *farBrowser) refreshed() *farBrowser {
 	i := b.session()
 	i.Refresh(b.Context())
-	_, err := i.Cases.Read(b.Context(), i.Session)
+	_, err := i.Cases.Read(b.Context(), i.Session.Connection(), i.Session.Time())
 	b.must(err)
 	i.RefreshBackgroundData(b.Context())
 	return b

@@ -36,7 +36,7 @@ func Open(o Options) (*Console, error) {
 	}
 	c := &Console{Options: o, signing: write.NewSigning(o.Now)}
 	c.site = &web.Site{Now: o.Now, Warn: c.warn, Books: o.openBooks(), Lock: auth.NewIdleLock(o.Lock, o.Now),
-		Unsent: unsent.NewStore(o.Home), Closed: web.NewClosedConventions(o.Closed)}
+		Unsent: unsent.NewUnsentForms(o.Home), Closed: web.NewClosedConventions(o.Closed)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
@@ -110,7 +110,7 @@ func (c *Console) handler() http.Handler {
 	}
 	mux.HandleFunc("GET /events", c.streamEvents)
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
-	mux.HandleFunc("GET /help/{file...}", handbook.Serve)
+	mux.HandleFunc("GET /help/{file...}", handbook.ServeHandbook)
 	mux.HandleFunc("GET /typed", c.typed.HandleList)
 	mux.HandleFunc("POST /typed", c.typed.HandleStore)
 	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {
@@ -205,15 +205,15 @@ func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 // keepFormKeyLoop follows the key of the forms, which changes with the group's sealing keys.
 func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[session.Session]) {
 	first := true
-	for ok := true; ok; ok = sleep.For(ctx, session.RenewEvery) {
+	for ok := true; ok; ok = sleep.Sleep(ctx, session.RenewEvery) {
 		i := current.Load()
 		key, known := fetchFormKey(ctx, i)
 		if !known {
 			continue // every page tells of a group that does not answer
 		}
-		var earlier []homekey.Key
+		var earlier []homekey.SealingKey
 		if first {
-			earlier, _ = homekey.FetchEarlier(ctx, i.Log().HomeKeys(), homekey.Forms) // SetKey names the forms that stay closed
+			earlier, _ = homekey.FetchEarlierKeys(ctx, i.Log().HomeKeys(), homekey.ForForms) // SetKey names the forms that stay closed
 		}
 		first = false
 		if err := c.site.Unsent.SetKey(i.Name, key, earlier...); err != nil {
@@ -222,13 +222,13 @@ func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[s
 	}
 }
 
-func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.Key, known bool) {
+func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.FormsKey, known bool) {
 	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
-		return unsent.Key{None: true}, true
+		return unsent.FormsKey{None: true}, true
 	}
-	secret, err := homekey.Fetch(ctx, i.Log().HomeKeys(), homekey.Forms)
+	secret, err := homekey.FetchKey(ctx, i.Log().HomeKeys(), homekey.ForForms)
 	if err != nil || secret == nil {
 		return key, false
 	}
-	return unsent.Key{Secret: *secret}, true
+	return unsent.FormsKey{Secret: *secret}, true
 }

@@ -33,7 +33,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	later := unsent.NewStore(home)
+	later := unsent.NewUnsentForms(home)
 	if list := later.SavedNewestFirst(); len(list) != 0 {
 		t.Errorf("without the key: %+v", list)
 	}
@@ -90,10 +90,10 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 }
 
 // formKey waits until the console seals its forms, and returns their key.
-func (b *bed) formKey() unsent.Key {
+func (b *bed) formKey() unsent.FormsKey {
 	b.Helper()
 	store := b.Console.site.Unsent
-	probe := &unsent.Form{Instrument: "hotline", Kind: "probe"}
+	probe := &unsent.UnsentForm{Instrument: "hotline", Kind: "probe"}
 	if err := store.Put(probe); err != nil {
 		b.Fatal(err)
 	}

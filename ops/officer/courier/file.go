@@ -24,6 +24,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -68,7 +70,7 @@ func SendList(ctx context.Context, conn *group.Connection, text []byte) (*hotlin
 	if err := seal.SealFile(&sealed, bytes.NewReader(text), key); err != nil {
 		return nil, err
 	}
-	f := &hotline.File{Name: sources.FileName, Hash: sha256.Sum256(text), Size: uint64(len(text)),
+	f := &hotline.File{Name: sources.ListFileName, Hash: sha256.Sum256(text), Size: uint64(len(text)),
 		Sealed: &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}}
 	return f, conn.UploadFile(ctx, bytes.NewReader(sealed.Bytes()), f.Sealed)
 }
@@ -157,7 +159,7 @@ func (s *Courier) saveFile(ctx context.Context, id, path string, marksLists bool
 	}
 
 	// Scripts find a list by its name alone.
-	saved.Marked = marksLists && f.Name == sources.FileName && saved.From != s.Party()
+	saved.Marked = marksLists && f.Name == sources.ListFileName && saved.From != s.Party()
 	return saved, writeNewFile(path, func(to io.Writer) error {
 		if saved.Marked {
 			return s.writeMarkedList(ctx, to, sealed, st, f)
@@ -206,11 +208,11 @@ func (s *Courier) findAttachedFile(ctx context.Context, id string) (*hotline.Sta
 	v, st, body, err := s.Read(ctx, id)
 	if err == nil && body == nil && st.Header.Kind == hotline.KindEvidence {
 		return nil, nil, fault.Say(hotline.CodeUnreadable, "hotline send text --to PARTY asks another party for the file",
-			"unread-file", "id", st.ID.Short(), "why", view.OneLine(v.Unreadable))
+			"unread-file", "id", st.ID.Short(), "why", prose.OneLine(v.Unreadable))
 	}
 	if hotline.CodeOf(err) == hotline.CodeNotFound {
 		list, other := s.Drafts(ctx)
-		if i := slices.IndexFunc(list, func(d view.Draft) bool {
+		if i := slices.IndexFunc(list, func(d history.Draft) bool {
 			return strings.HasPrefix(d.Statement.ID.String(), id)
 		}); other == nil && i >= 0 {
 			st, body, err = list[i].Statement, list[i].Body, nil
@@ -281,7 +283,7 @@ func (s *Courier) AwaitFile(ctx context.Context, id string) error {
 	st, f, err := s.findAttachedFile(ctx, id)
 	for whole := false; err == nil; {
 		whole, err = s.hasArrived(ctx, st, f)
-		if whole || err != nil || !sleep.For(ctx, time.Second) {
+		if whole || err != nil || !sleep.Sleep(ctx, time.Second) {
 			break
 		}
 	}

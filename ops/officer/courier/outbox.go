@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
@@ -134,7 +135,7 @@ func CommandToCarry(p *profile.Profile, d *desk.DutyView) string {
 	if d.Class != hotline.DutyDeliver || !HasNoNodes(p, d.Peer) {
 		return ""
 	}
-	return "hotline envelope write " + view.OneLine(string(d.Peer)) + " DIR"
+	return "hotline envelope write " + prose.OneLine(string(d.Peer)) + " DIR"
 }
 
 // HasNoNodes reports whether a party is known to have no nodes.

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/sources"
-	"example.org/hotline/ops/officer/view"
 )
 
 // The ledger takes any report, and two desks may release at one instant. So the desks agree on an
@@ -24,13 +23,13 @@ import (
 
 // CheckUpToDate refuses a drafted report whose list would undo what we have sent since. It passes
 // the rest of an act whose release was interrupted. A first alert always leaves.
-func CheckUpToDate(c *history.Case, d *view.Draft) error {
+func CheckUpToDate(c *history.Case, d *history.Draft) error {
 	h, id := &d.Statement.Header, d.Statement.ID
 	if c.Find(id) != nil || IsRestatement(d.Body) {
 		return nil
 	}
 	// Issued is by the drafter's clock, which may be ahead. Since is after the drafter's review.
-	e := c.Outdates(history.Draft{Kind: h.Kind, To: d.Whole().Header.To, Body: d.Body,
+	e := c.Outdates(history.UnreleasedReport{Kind: h.Kind, To: d.Whole().Header.To, Body: d.Body,
 		Written: min(h.Issued, cmp.Or(d.Since, h.Issued)), Corrects: len(CorrectionParts(d)) > 0})
 	if e == nil {
 		return nil
@@ -41,7 +40,7 @@ func CheckUpToDate(c *history.Case, d *view.Draft) error {
 
 // CheckTurn refuses a drafted report that is out of date, or lists what a waiting correction takes
 // back. Of two corrections, the older one goes first. c must have been read after drafts.
-func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
+func CheckTurn(c *history.Case, d *history.Draft, drafts []history.Draft) error {
 	h, to := &d.Statement.Header, d.Whole().Header.To
 	if err := CheckUpToDate(c, d); err != nil || !c.MayOutdate(h.Kind, to) || c.Find(d.Statement.ID) != nil ||
 		IsRestatement(d.Body) {
@@ -52,14 +51,14 @@ func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
 		if x.Kind != hotline.KindRetract || *x.Case != c.ID || !seq.Overlap(x.To, to) {
 			continue
 		}
-		other := Whole(&drafts[i], drafts)
+		other := WholeAct(&drafts[i], drafts)
 		begun := other.Statement.Header.Kind == hotline.KindRetract // its supplement has left
 		if other.Statement.ID == d.Statement.ID || CheckUpToDate(c, other) != nil ||
 			!begun && len(CorrectionParts(d)) > 0 && isOlder(d, other) {
 			continue
 		}
-		if wrong := plan.Values(prose.NamedAsWrong(drafts[i].Body)); slices.ContainsFunc(append([]*view.Draft{d}, d.Further...),
-			func(part *view.Draft) bool { return len(wrong.ListedIn(part.Statement, part.Body)) > 0 }) {
+		if wrong := plan.TypedValues(prose.NamedAsWrong(drafts[i].Body)); slices.ContainsFunc(append([]*history.Draft{d}, d.Further...),
+			func(part *history.Draft) bool { return len(wrong.ListedIn(part.Statement, part.Body)) > 0 }) {
 			return fault.Say(hotline.CodeBusy, "hotline release lists the drafts that wait", "correction-waits",
 				"id", d.Statement.ID.Short(), "other", other.Statement.ID.Short())
 		}
@@ -67,13 +66,13 @@ func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
 	return nil
 }
 
-func isOlder(a, b *view.Draft) bool {
+func isOlder(a, b *history.Draft) bool {
 	return cmp.Or(cmp.Compare(a.Since, b.Since), slices.Compare(a.Statement.ID[:], b.Statement.ID[:])) < 0
 }
 
 // IsRestatement reports whether the program wrote a body to replace corrected reports.
 func IsRestatement(b hotline.Body) bool {
-	return strings.HasPrefix(view.TextOf(b), prose.Restatement())
+	return strings.HasPrefix(history.TextOf(b), prose.Restatement())
 }
 
 // MaxRestatements is how many milliseconds before its supplement a restatement may be dated. It
@@ -82,9 +81,9 @@ const MaxRestatements = 128
 
 // CorrectionParts returns the restatements and retractions that leave with a drafted correction, in
 // the order in which they were written. It returns none for another draft.
-func CorrectionParts(d *view.Draft) []*view.Draft {
-	parts := slices.DeleteFunc(slices.Clone(d.Further), func(x *view.Draft) bool { return !BelongsToCorrection(d, x) })
-	slices.SortStableFunc(parts, func(a, b *view.Draft) int {
+func CorrectionParts(d *history.Draft) []*history.Draft {
+	parts := slices.DeleteFunc(slices.Clone(d.Further), func(x *history.Draft) bool { return !BelongsToCorrection(d, x) })
+	slices.SortStableFunc(parts, func(a, b *history.Draft) int {
 		return cmp.Compare(a.Statement.Header.Issued, b.Statement.Header.Issued)
 	})
 	return parts
@@ -92,7 +91,7 @@ func CorrectionParts(d *view.Draft) []*view.Draft {
 
 // BelongsToCorrection reports whether x is a restatement or a retraction that was drafted with the
 // supplement d, or with a request that asks anew.
-func BelongsToCorrection(d, x *view.Draft) bool {
+func BelongsToCorrection(d, x *history.Draft) bool {
 	a, b := &d.Statement.Header, &x.Statement.Header
 	if a.Kind != hotline.KindSupplement && a.Kind != hotline.KindInquiry || a.Case == nil || b.Case == nil ||
 		*a.Case != *b.Case || !slices.Equal(a.Authors, b.Authors) || IsRestatement(d.Body) {
@@ -105,22 +104,22 @@ func BelongsToCorrection(d, x *view.Draft) bool {
 // RetractsListOf reports whether x was drafted with the retraction d, to take back a list of
 // sources or a later round too. Such a retraction has the same words, and is dated one millisecond
 // later.
-func RetractsListOf(d, x *view.Draft) bool {
+func RetractsListOf(d, x *history.Draft) bool {
 	a, b := &d.Statement.Header, &x.Statement.Header
 	return a.Kind == hotline.KindRetract && b.Kind == a.Kind && b.Issued == a.Issued+1 && *a.Case == *b.Case &&
 		slices.Equal(a.Authors, b.Authors) && slices.Equal(a.To, b.To) && a.Reason == b.Reason && a.TLP == b.TLP &&
 		reflect.DeepEqual(d.Body, x.Body)
 }
 
-func leavesWith(d, x *view.Draft) bool { return BelongsToCorrection(d, x) || RetractsListOf(d, x) }
+func leavesWith(d, x *history.Draft) bool { return BelongsToCorrection(d, x) || RetractsListOf(d, x) }
 
-// IsList reports whether a draft is a list of sources.
-func IsList(d *view.Draft) bool { return sources.IsList(&d.Statement.Header, d.Body) }
+// IsDraftedList reports whether a draft is a list of sources.
+func IsDraftedList(d *history.Draft) bool { return sources.IsSourceList(&d.Statement.Header, d.Body) }
 
 // ListsOf returns the drafted lists that complete the sample in a statement.
-func ListsOf(id hotline.ID, all []view.Draft) (lists []*view.Draft) {
+func ListsOf(id hotline.ID, all []history.Draft) (lists []*history.Draft) {
 	for i := range all {
-		if d := &all[i]; IsList(d) && *d.Statement.Header.Re == id {
+		if d := &all[i]; IsDraftedList(d) && *d.Statement.Header.Re == id {
 			lists = append(lists, d)
 		}
 	}
@@ -128,20 +127,20 @@ func ListsOf(id hotline.ID, all []view.Draft) (lists []*view.Draft) {
 }
 
 // ListsReleasedWith returns the lists among all that the release of d sends too.
-func ListsReleasedWith(d *view.Draft, all []view.Draft) []*view.Draft {
+func ListsReleasedWith(d *history.Draft, all []history.Draft) []*history.Draft {
 	return slices.Concat(ListsOf(d.Statement.ID, all), EarlierLists(d, all))
 }
 
 // EarlierLists returns the drafted lists of the earlier rounds that the correction d says again.
 // They are dated one millisecond before it, like the statements with their samples.
-func EarlierLists(d *view.Draft, all []view.Draft) (lists []*view.Draft) {
+func EarlierLists(d *history.Draft, all []history.Draft) (lists []*history.Draft) {
 	if len(CorrectionParts(d)) == 0 {
 		return nil
 	}
 	a := &d.Statement.Header
 	for i := range all {
 		b := &all[i].Statement.Header
-		if IsList(&all[i]) && b.Issued == a.Issued-1 && *a.Case == *b.Case && slices.Equal(a.Authors, b.Authors) {
+		if IsDraftedList(&all[i]) && b.Issued == a.Issued-1 && *a.Case == *b.Case && slices.Equal(a.Authors, b.Authors) {
 			lists = append(lists, &all[i])
 		}
 	}
@@ -149,8 +148,8 @@ func EarlierLists(d *view.Draft, all []view.Draft) (lists []*view.Draft) {
 }
 
 // CheckListIsWanted refuses a drafted list whose request we have retracted or corrected.
-func CheckListIsWanted(c *history.Case, d *view.Draft) error {
-	if !IsList(d) {
+func CheckListIsWanted(c *history.Case, d *history.Draft) error {
+	if !IsDraftedList(d) {
 		return nil
 	}
 	by, id := c.File.Retraction(c.Self, *d.Statement.Header.Re), d.Statement.ID.Short()
@@ -160,11 +159,11 @@ func CheckListIsWanted(c *history.Case, d *view.Draft) error {
 	return fault.Say(hotline.CodeStale, "hotline withdraw "+id+" removes it", "outdated-draft", "id", id, "other", by.ID.Short())
 }
 
-// Whole returns the act of which d is a part, with its further parts among all: the copies for
+// WholeAct returns the act of which d is a part, with its further parts among all: the copies for
 // further addressees, the other parts of a correction, and the retractions of lists.
-func Whole(d *view.Draft, all []view.Draft) *view.Draft {
+func WholeAct(d *history.Draft, all []history.Draft) *history.Draft {
 	whole := *d
-	if i := slices.IndexFunc(all, func(x view.Draft) bool { return leavesWith(&x, d) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(x history.Draft) bool { return leavesWith(&x, d) }); i >= 0 {
 		whole = all[i] // a correction is released or withdrawn as a whole
 	}
 	whole.Further = nil
@@ -179,7 +178,7 @@ func Whole(d *view.Draft, all []view.Draft) *view.Draft {
 
 // HasSameContent reports whether a draft differs from a statement only in the time of signing, and
 // in the fields that follow from that time.
-func HasSameContent(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
+func HasSameContent(d *history.Draft, h *hotline.Header, body hotline.Body) bool {
 	a := d.Statement.Header
 	a.Issued, a.Detected, a.Commitment, a.Peer, a.Directory = h.Issued, h.Detected, h.Commitment, h.Peer, h.Directory
 	a.Parts = h.Parts
@@ -188,7 +187,7 @@ func HasSameContent(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
 
 // differsOnlyInAddressees reports whether two drafts differ only in their addressees, and in the
 // fields that follow from the addressees.
-func differsOnlyInAddressees(d *view.Draft, x *view.Draft) bool {
+func differsOnlyInAddressees(d *history.Draft, x *history.Draft) bool {
 	a, b := d.Statement.Header, x.Statement.Header
 	a.To, a.Commitment, a.Parts, a.Peer = b.To, b.Commitment, b.Parts, b.Peer
 	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) &&
@@ -200,8 +199,8 @@ func IsAlertInCase(h *hotline.Header, in *hotline.CaseID) bool {
 	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
 }
 
-// Warned returns the addressees of our standing alerts in a case, and of their drafts.
-func Warned(c *history.Case, drafts []view.Draft) (list []hotline.Party) {
+// WarnedParties returns the addressees of our standing alerts in a case, and of their drafts.
+func WarnedParties(c *history.Case, drafts []history.Draft) (list []hotline.Party) {
 	for _, e := range c.Alerts() {
 		list = append(list, e.To...)
 	}
@@ -213,8 +212,8 @@ func Warned(c *history.Case, drafts []view.Draft) (list []hotline.Party) {
 	return list
 }
 
-// TakenBack returns the values that our corrections in the cases have named as wrong.
-func TakenBack(cases ...*history.Case) (wrong plan.Values) {
+// ValuesTakenBack returns the values that our corrections in the cases have named as wrong.
+func ValuesTakenBack(cases ...*history.Case) (wrong plan.TypedValues) {
 	for _, c := range cases {
 		for _, e := range c.Ours(hotline.KindRetract) {
 			wrong = append(wrong, prose.NamedAsWrong(e.Body)...)
@@ -223,21 +222,23 @@ func TakenBack(cases ...*history.Case) (wrong plan.Values) {
 	return slices.Compact(slices.Sorted(slices.Values(wrong)))
 }
 
-// Observed returns the rows of our detection without what our corrections have taken back. The
+// ObservedRows returns the rows of our detection without what our corrections have taken back. The
 // detection itself is never corrected, since it stays in our log.
-func Observed(c *history.Case) hotline.Traffic { return TakenBack(c).TakeBackFromTraffic(c.Traffic) }
+func ObservedRows(c *history.Case) hotline.Traffic {
+	return ValuesTakenBack(c).TakeBackFromTraffic(c.Traffic)
+}
 
 // WrittenAt returns the time up to which the author of a draft can have read our log.
-func WrittenAt(d *view.Draft) hotline.Time {
+func WrittenAt(d *history.Draft) hotline.Time {
 	issued := d.Whole().Header.Issued
 	return min(issued, cmp.Or(d.Since, issued)) // the author's clock may be ahead
 }
 
-// LoggedRows returns the rows of a draft that its author's desk has taken for lines of a log. A
+// LoggedRowsOfDraft returns the rows of a draft that its author's desk has taken for lines of a log. A
 // draft does not say that. But a typed row with another state's secret would have made it strict.
-func LoggedRows(d *view.Draft) []hotline.TrafficRow {
+func LoggedRowsOfDraft(d *history.Draft) []hotline.TrafficRow {
 	if d.Statement.Header.TLP.MayPassOn() || sources.IsRound(d.Body) {
-		return view.TrafficOf(d.Body).Rows
+		return history.TrafficOf(d.Body).Rows
 	}
 	return nil
 }

@@ -47,8 +47,8 @@ var (
 	attackWords = lazy.Regexp(`(?i)signature|classification|attack|scan|flood|exploit|inject|brute`)
 )
 
-// Doubt is the question which end of some rows is the attacker's.
-type Doubt struct {
+// EndsDoubt is the question which end of some rows is the attacker's.
+type EndsDoubt struct {
 	Callers, Called []string // the sources and the targets of those rows
 	// Suggested is set if the facts contradict the rows. A person must then answer. Otherwise a
 	// desk only offers the question.
@@ -60,12 +60,12 @@ type Doubt struct {
 
 // Doubt returns the question about the first group of rows that the officer has not settled, or
 // nil. The rows come from pasted texts, and from a hit that may be nil.
-func (s Said) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *Doubt {
+func (s EndsSaid) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *EndsDoubt {
 	if h != nil && h.Source == sensor.SourceInquiry {
-		rows, h = seq.Without(rows, RowsOf(h)...), nil
+		rows, h = seq.Without(rows, RowsOfHit(h)...), nil
 	}
 	e := s.evidenceIn(texts, h)
-	var suggested, harmless, offered Doubt
+	var suggested, harmless, offered EndsDoubt
 	for _, row := range rows {
 		if settled, _ := s.settles(row); settled || row.Target == "" {
 			continue
@@ -83,7 +83,7 @@ func (s Said) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *
 	if len(seq.Without(harmless.Callers, "")) == 0 {
 		harmless.Called = nil // such rows accuse nobody
 	}
-	for _, d := range []Doubt{suggested, harmless, offered} {
+	for _, d := range []EndsDoubt{suggested, harmless, offered} {
 		if d.Called != nil {
 			d.Callers, d.Called = seq.Unique(seq.Without(d.Callers, "")), seq.Unique(d.Called)
 			return &d
@@ -94,14 +94,14 @@ func (s Said) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *
 
 // evidence is what says that the target of a row may be no victim.
 type evidence struct {
-	Said
+	EndsSaid
 	calls, sinkholes, passed mentions
 	indicators               map[string]bool // the addresses that the officer names as indicators
 	lines                    map[string]bool // of the texts
 }
 
-func (s Said) evidenceIn(texts []string, h *hotline.Hit) *evidence {
-	e := &evidence{Said: s, indicators: map[string]bool{}, lines: map[string]bool{}}
+func (s EndsSaid) evidenceIn(texts []string, h *hotline.Hit) *evidence {
+	e := &evidence{EndsSaid: s, indicators: map[string]bool{}, lines: map[string]bool{}}
 	for _, text := range texts {
 		for _, line := range reading.Lines(text) {
 			e.lines[strings.Join(strings.Fields(line), " ")] = true
@@ -165,11 +165,11 @@ func (m *mentions) read(words *regexp.Regexp, line string) {
 
 func (m *mentions) about(row hotline.TrafficRow) bool { return m.all || m.addresses[row.Target] }
 
-// Fields lists the answers of a form that name ends.
-var Fields = []string{schema.Attacker, schema.Victim, schema.Bystander}
+// EndFields lists the answers of a form that name ends.
+var EndFields = []string{schema.Attacker, schema.Victim, schema.Bystander}
 
-// Answer is one answer to a doubt.
-type Answer struct {
+// EndsAnswer is one answer to a doubt.
+type EndsAnswer struct {
 	ID   string // "caller", "control", "malware" or "neither"
 	Text string
 	// Sets holds the answers of a form that say this. A type of incident gives way to the
@@ -178,8 +178,8 @@ type Answer struct {
 }
 
 // AddTo adds the answer to those of a form.
-func (x Answer) AddTo(answers map[string][]string) {
-	for _, name := range Fields {
+func (x EndsAnswer) AddTo(answers map[string][]string) {
+	for _, name := range EndFields {
 		if list := x.Sets[name]; list != nil {
 			answers[name] = seq.Union(answers[name], list)
 		}
@@ -190,13 +190,13 @@ func (x Answer) AddTo(answers map[string][]string) {
 }
 
 // Slots returns the values for the placeholders of the texts about a doubt.
-func (d *Doubt) Slots() []string {
+func (d *EndsDoubt) Slots() []string {
 	list := func(addresses []string) string { return strings.Join(seq.Abridge(addresses, 3), ", ") }
 	return []string{"source", list(d.Callers), "target", list(d.Called)}
 }
 
 // Question returns the doubt in words.
-func (d *Doubt) Question(b *codebook.Book) string {
+func (d *EndsDoubt) Question(b *codebook.Book) string {
 	if d.Callers == nil {
 		return b.Text("write.ends-ask-alone", d.Slots()...)
 	}
@@ -209,16 +209,16 @@ func (d *Doubt) Question(b *codebook.Book) string {
 
 // Answers returns the possible answers. None is a default, and those that accuse an end which looks
 // harmless come last. Before suite 3 no statement has a type of incident.
-func (d *Doubt) Answers(b *codebook.Book, suite uint64) []Answer {
-	answer := func(id, name, incident string) Answer {
-		x := Answer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: d.Called}}
+func (d *EndsDoubt) Answers(b *codebook.Book, suite uint64) []EndsAnswer {
+	answer := func(id, name, incident string) EndsAnswer {
+		x := EndsAnswer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: d.Called}}
 		if incident != "" && suite >= hotline.Suite3 {
 			x.Sets[schema.Incident] = []string{incident}
 		}
 		return x
 	}
-	accusing := []Answer{answer("control", schema.Attacker, controlServer), answer("malware", schema.Attacker, hostOfMalware)}
-	var sparing []Answer
+	accusing := []EndsAnswer{answer("control", schema.Attacker, controlServer), answer("malware", schema.Attacker, hostOfMalware)}
+	var sparing []EndsAnswer
 	if d.Suggested {
 		sparing = append(sparing, answer("caller", schema.Victim, ""))
 	}

@@ -3,8 +3,8 @@
 // block it, and abuse reports accuse it. The two differ when an infected computer calls its control
 // server, or a victim fetches malware.
 //
-// [Said] holds what an officer has said about the ends, and turns rows and hits accordingly.
-// Nothing else turns a row. [Said.Doubt] finds the rows about which to ask. The package is pure.
+// [EndsSaid] holds what an officer has said about the ends, and turns rows and hits accordingly.
+// Nothing else turns a row. [EndsSaid.Doubt] finds the rows about which to ask. The package is pure.
 //
 // There is no doubt if the incident type is infected-system, because the officer then complains of
 // the caller. If a sinkhole or port 53 was called, the question says that it may be harmless.
@@ -21,9 +21,9 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// Said holds the answers that bear on the ends. It names addresses and not rows, so that one answer
+// EndsSaid holds the answers that bear on the ends. It names addresses and not rows, so that one answer
 // settles a server with all its victims, and says nothing about rows that are pasted later.
-type Said struct {
+type EndsSaid struct {
 	Attackers, Victims []string
 	// Bystanders are ends such as a sinkhole, a resolver or a proxy. A row keeps only the computer
 	// that called one, as a victim.
@@ -37,10 +37,10 @@ type Said struct {
 }
 
 // Named returns the addresses about which the officer has decided.
-func (s Said) Named() []string { return slices.Concat(s.Attackers, s.Victims, s.Bystanders) }
+func (s EndsSaid) Named() []string { return slices.Concat(s.Attackers, s.Victims, s.Bystanders) }
 
 // settles reports whether the officer has decided about a row, and whether that reverses it.
-func (s Said) settles(row hotline.TrafficRow) (settled, reverses bool) {
+func (s EndsSaid) settles(row hotline.TrafficRow) (settled, reverses bool) {
 	switch {
 	case slices.Contains(s.Attackers, row.Source), slices.Contains(s.Bystanders, row.Target):
 		return true, false
@@ -61,7 +61,7 @@ func reversed(row hotline.TrafficRow) hotline.TrafficRow {
 }
 
 // turn returns a row with the attacker's end as its source. ok is false if nothing is left of it.
-func (s Said) turn(row hotline.TrafficRow) (_ hotline.TrafficRow, ok bool) {
+func (s EndsSaid) turn(row hotline.TrafficRow) (_ hotline.TrafficRow, ok bool) {
 	if _, reverses := s.settles(row); reverses {
 		row = reversed(row)
 	}
@@ -76,7 +76,7 @@ func (s Said) turn(row hotline.TrafficRow) (_ hotline.TrafficRow, ok bool) {
 }
 
 // Turn returns our own observations with the attacker's end as the source of each row.
-func (s Said) Turn(t hotline.Traffic) hotline.Traffic {
+func (s EndsSaid) Turn(t hotline.Traffic) hotline.Traffic {
 	if len(s.Named()) == 0 {
 		return t
 	}
@@ -91,7 +91,7 @@ func (s Said) Turn(t hotline.Traffic) hotline.Traffic {
 
 // Correct returns pasted texts with a correction for each row that the officer has settled, so that
 // the reader neither asks about its direction nor doubts it.
-func (s Said) Correct(c reading.Context, texts []string) []string {
+func (s EndsSaid) Correct(c reading.Context, texts []string) []string {
 	if len(s.Named()) == 0 {
 		return texts
 	}
@@ -113,7 +113,7 @@ func (s Said) Correct(c reading.Context, texts []string) []string {
 }
 
 // TurnRead is Turn for the rows of texts from Correct. It changes r.
-func (s Said) TurnRead(r *reading.Result) {
+func (s EndsSaid) TurnRead(r *reading.Result) {
 	var rows []reading.Row
 	for _, row := range r.Rows {
 		turned, ok := s.turn(row.TrafficRow)
@@ -131,7 +131,7 @@ var opposites = map[hotline.HitDirection]hotline.HitDirection{
 // TurnHit returns the desk's copy of a hit, which may be nil, with its ends as the officer has
 // said. All that a desk takes from a hit then fits. An adopted inquiry is another party's word, and
 // stays.
-func (s Said) TurnHit(h *hotline.Hit) (*hotline.Hit, error) {
+func (s EndsSaid) TurnHit(h *hotline.Hit) (*hotline.Hit, error) {
 	if h == nil || h.Source == sensor.SourceInquiry {
 		return h, nil
 	}
@@ -163,8 +163,8 @@ func (s Said) TurnHit(h *hotline.Hit) (*hotline.Hit, error) {
 	return &turned, err
 }
 
-// RowsOf returns the rows of a hit, or else rows without a time that hold its addresses.
-func RowsOf(h *hotline.Hit) []hotline.TrafficRow {
+// RowsOfHit returns the rows of a hit, or else rows without a time that hold its addresses.
+func RowsOfHit(h *hotline.Hit) []hotline.TrafficRow {
 	rows := h.Traffic().Rows
 	if len(rows) > 0 {
 		return rows
@@ -179,8 +179,8 @@ func RowsOf(h *hotline.Hit) []hotline.TrafficRow {
 	return rows
 }
 
-// Origins returns the sources of a hit, without those that its rows name only as victims.
-func Origins(h *hotline.Hit) []string {
+// OriginsOfHit returns the sources of a hit, without those that its rows name only as victims.
+func OriginsOfHit(h *hotline.Hit) []string {
 	rows := h.Traffic().Rows
 	return slices.DeleteFunc(slices.Clone(h.From), func(addr string) bool {
 		return slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool { return row.Target == addr }) &&

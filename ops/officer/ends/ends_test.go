@@ -21,29 +21,29 @@ func TestWhenToAsk(t *testing.T) {
 	lookup.TargetPort = 53
 	for _, c := range []struct {
 		name string
-		said Said
+		said EndsSaid
 		row  hotline.TrafficRow
 		text string
 		want string
 	}{
-		{"a plain row", Said{}, call, "", ""},
-		{"the type", Said{Incident: "c2-server"}, call, "", "asks"},
-		{"an indicator", Said{Indicators: []string{"203.0.113[.]88:443"}}, call, "", "asks"},
-		{"a wide indicator", Said{Indicators: []string{"203.0.113.0/24"}}, call, "", ""},
-		{"the source as indicator", Said{Incident: "c2-server", Indicators: []string{a}}, call, "", ""},
-		{"the class", Said{}, call, "ET CnC checkin " + b, "asks"},
-		{"an encoded mail", Said{}, call, "Content-Transfer-Encoding: base64\n\n" +
+		{"a plain row", EndsSaid{}, call, "", ""},
+		{"the type", EndsSaid{Incident: "c2-server"}, call, "", "asks"},
+		{"an indicator", EndsSaid{Indicators: []string{"203.0.113[.]88:443"}}, call, "", "asks"},
+		{"a wide indicator", EndsSaid{Indicators: []string{"203.0.113.0/24"}}, call, "", ""},
+		{"the source as indicator", EndsSaid{Incident: "c2-server", Indicators: []string{a}}, call, "", ""},
+		{"the class", EndsSaid{}, call, "ET CnC checkin " + b, "asks"},
+		{"an encoded mail", EndsSaid{}, call, "Content-Transfer-Encoding: base64\n\n" +
 			base64.StdEncoding.EncodeToString([]byte("This is a control server.")), "asks"},
-		{"a word that a mail has wrapped", Said{}, call, "Content-Transfer-Encoding: quoted-printable\n\n" +
+		{"a word that a mail has wrapped", EndsSaid{}, call, "Content-Transfer-Encoding: quoted-printable\n\n" +
 			"Un serveur de con=\ntr=C3=B4le.", "asks"},
-		{"a heading", Said{}, call, "dst_ip,c2_status\n" + b + ",online", "asks"},
-		{"another line's class", Said{}, call, "ET CnC checkin 192.0.2.1\nscan " + b, ""},
-		{"a byte of an address", Said{}, call, "MAC=00:c2:0a c2-0a-11 fe80::c2 " + b, ""},
-		{"the server's answer", Said{Incident: "c2-server"}, reversed(call), "", ""},
-		{"an infected system", Said{Incident: "infected-system"}, call, "trojan " + b, ""},
-		{"a sinkhole", Said{Incident: "c2-server"}, call, "Sinkhole " + b, "harmless"},
-		{"a resolver", Said{}, lookup, "trojan " + b, "harmless"},
-		{"an answered doubt", Said{Incident: "c2-server", Victims: []string{b}}, call, "", ""},
+		{"a heading", EndsSaid{}, call, "dst_ip,c2_status\n" + b + ",online", "asks"},
+		{"another line's class", EndsSaid{}, call, "ET CnC checkin 192.0.2.1\nscan " + b, ""},
+		{"a byte of an address", EndsSaid{}, call, "MAC=00:c2:0a c2-0a-11 fe80::c2 " + b, ""},
+		{"the server's answer", EndsSaid{Incident: "c2-server"}, reversed(call), "", ""},
+		{"an infected system", EndsSaid{Incident: "infected-system"}, call, "trojan " + b, ""},
+		{"a sinkhole", EndsSaid{Incident: "c2-server"}, call, "Sinkhole " + b, "harmless"},
+		{"a resolver", EndsSaid{}, lookup, "trojan " + b, "harmless"},
+		{"an answered doubt", EndsSaid{Incident: "c2-server", Victims: []string{b}}, call, "", ""},
 	} {
 		got := ""
 		if d := c.said.Doubt([]hotline.TrafficRow{c.row}, []string{c.text}, nil); d != nil && d.Suggested {
@@ -61,7 +61,7 @@ func TestOwnWordsForAControlServerAsk(t *testing.T) {
 	for _, language := range codebook.Languages {
 		book := codebook.Open(language)
 		for _, text := range []string{book.Text("write.ends-control", "target", b), book.Text("incident." + controlServer)} {
-			if d := (Said{}).Doubt([]hotline.TrafficRow{call}, []string{text}, nil); d == nil || !d.Suggested {
+			if d := (EndsSaid{}).Doubt([]hotline.TrafficRow{call}, []string{text}, nil); d == nil || !d.Suggested {
 				t.Errorf("%s brings no question", text)
 			}
 		}
@@ -75,7 +75,7 @@ func TestHintHidesNoAnswer(t *testing.T) {
 	tunnel := call
 	tunnel.TargetPort = dnsPort
 	for text, row := range map[string]hotline.TrafficRow{"C2 beacon. Please sinkhole " + b: call, "C2 over DNS": tunnel} {
-		d := Said{}.Doubt([]hotline.TrafficRow{row}, []string{text}, nil)
+		d := EndsSaid{}.Doubt([]hotline.TrafficRow{row}, []string{text}, nil)
 		var ids []string
 		for _, x := range d.Answers(book, hotline.Suite3) {
 			ids = append(ids, x.ID)
@@ -93,14 +93,14 @@ func TestHintHidesNoAnswer(t *testing.T) {
 // in triage stays as it is.
 func TestTurnHit(t *testing.T) {
 	for _, c := range []struct {
-		said    Said
+		said    EndsSaid
 		row     hotline.TrafficRow
 		origins []string
 	}{
-		{Said{Attackers: []string{b}}, reversed(call), []string{b}},
-		{Said{Victims: []string{a}}, reversed(call), []string{b}},
-		{Said{Victims: []string{b}}, call, []string{a}},
-		{Said{Bystanders: []string{b}}, hotline.TrafficRow{First: 1, Target: a, TargetPort: 50731}, nil},
+		{EndsSaid{Attackers: []string{b}}, reversed(call), []string{b}},
+		{EndsSaid{Victims: []string{a}}, reversed(call), []string{b}},
+		{EndsSaid{Victims: []string{b}}, call, []string{a}},
+		{EndsSaid{Bystanders: []string{b}}, hotline.TrafficRow{First: 1, Target: a, TargetPort: 50731}, nil},
 	} {
 		h := &hotline.Hit{Key: hotline.ID{}.String(), Source: "suricata", First: 1, Last: 1, Count: 1, Protocol: "TCP",
 			Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Signatures: []string{"beacon"},
@@ -113,8 +113,8 @@ func TestTurnHit(t *testing.T) {
 		if err != nil || turned.Validate() != nil {
 			t.Fatal(err, turned.Validate())
 		}
-		if rows := turned.Traffic().Rows; !slices.Equal(rows, []hotline.TrafficRow{c.row}) || !slices.Equal(Origins(turned), c.origins) {
-			t.Errorf("%+v gives %v from %v", c.said, rows, Origins(turned))
+		if rows := turned.Traffic().Rows; !slices.Equal(rows, []hotline.TrafficRow{c.row}) || !slices.Equal(OriginsOfHit(turned), c.origins) {
+			t.Errorf("%+v gives %v from %v", c.said, rows, OriginsOfHit(turned))
 		}
 		if h.Traffic().Rows[0] != call {
 			t.Errorf("%+v changes the sensor's hit", c.said)

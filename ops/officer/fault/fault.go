@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Effect says whether a failed request may have changed anything.
@@ -145,7 +145,7 @@ func SetInvalidField(f *Failure, field string, rejectedInput []string) {
 		f.name = "too-long"
 	case hidden >= 0:
 		before := []rune(text[:hidden])
-		f.name, f.args = "hidden-character", []any{"text", view.OneLine(string(before[max(0, len(before)-20):]))}
+		f.name, f.args = "hidden-character", []any{"text", prose.OneLine(string(before[max(0, len(before)-20):]))}
 	case field == schema.Option:
 		f.name = "few-options"
 	}
@@ -180,7 +180,7 @@ func (f *Failure) localize(b *codebook.Book) string {
 		case hotline.Kind:
 			texts[i] = b.Kind(arg)
 		default:
-			texts[i] = view.Cut(fmt.Sprint(arg), maxQuoted)
+			texts[i] = prose.Cut(fmt.Sprint(arg), maxQuoted)
 		}
 	}
 	return b.Text(codebook.Key("failure."+f.name), texts...)
@@ -287,7 +287,7 @@ func Explain(err error) *Failure {
 	var r *hotline.Refusal
 	switch refused := errors.As(err, &r); {
 	case refused && r.Code == hotline.CodeUnknown:
-		return &Failure{Effect: Unknown, Code: string(r.Code), Text: view.OneLine(r.Text),
+		return &Failure{Effect: Unknown, Code: string(r.Code), Text: prose.OneLine(r.Text),
 			Next: "look whether it was done; for a statement run hotline retry: it asks again with the same id"}
 	case errors.Is(err, desk.ErrKeyRefused):
 		return KeyRefused("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
@@ -296,21 +296,21 @@ func Explain(err error) *Failure {
 		return &Failure{Code: string(CodeStopped), Text: "stopped",
 			Next: "hotline inbox shows the statements that were entered"}
 	case errors.Is(err, desk.ErrNoAnswer):
-		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: view.OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: prose.OneLine(err.Error()),
 			name: "no-answer",
 			Next: "nothing was changed: try again in a minute; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrUnreachable) && token.Caused(err):
-		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: view.OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: prose.OneLine(err.Error()),
 			name: tokenTextKey(err), cause: err,
 			Next: "nothing was done; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrUnreachable):
-		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: view.OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(CodeUnreachable), Text: prose.OneLine(err.Error()),
 			Next: "nothing was done: check the network, then try again; hotline card has the numbers to call meanwhile"}
 	case errors.Is(err, desk.ErrAnswer):
-		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: view.OneLine(err.Error()),
+		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: prose.OneLine(err.Error()),
 			Next: "tell a technician"}
 	case refused && GroupHints[r.Code] != "":
-		return &Failure{Code: string(r.Code), Text: view.OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
+		return &Failure{Code: string(r.Code), Text: prose.OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
 			Next: GroupHints[r.Code]}
 	}
 	return ExplainFile(err)

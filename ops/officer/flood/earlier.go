@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/sources"
-	"example.org/hotline/ops/officer/view"
 )
 
 // maxEarlierRequests limits the recent requests of ours among which a later round looks for its
@@ -47,7 +46,7 @@ func (m matter) targetsIn(h *hotline.Header, body hotline.Body) []string {
 	if h.Kind != hotline.KindInquiry || h.Status != m.status || len(h.To) != 1 || forwards {
 		return nil
 	}
-	return targetsOf(view.TrafficOf(body).Rows)
+	return targetsOf(history.TrafficOf(body).Rows)
 }
 
 func targetsOf(rows []hotline.TrafficRow) []string {
@@ -55,12 +54,12 @@ func targetsOf(rows []hotline.TrafficRow) []string {
 }
 
 // isDrafted reports whether a draft asks a state about the matter.
-func (m matter) isDrafted(drafts []view.Draft, p hotline.Party) bool {
+func (m matter) isDrafted(drafts []history.Draft, p hotline.Party) bool {
 	return m.draftTo(drafts, p) != nil
 }
 
 // draftTo returns the first draft that asks a state about the matter, or nil.
-func (m matter) draftTo(drafts []view.Draft, p hotline.Party) *hotline.Statement {
+func (m matter) draftTo(drafts []history.Draft, p hotline.Party) *hotline.Statement {
 	for _, d := range drafts {
 		if m.isIn(&d.Statement.Header, d.Body) && d.Statement.Header.To[0] == p {
 			return d.Statement
@@ -71,7 +70,7 @@ func (m matter) draftTo(drafts []view.Draft, p hotline.Party) *hotline.Statement
 
 // countUndrafted counts the sources of some rows that no draft to a state about the matter names.
 // The list of a draft is sealed, so a source that is only there counts too.
-func (m matter) countUndrafted(drafts []view.Draft, p hotline.Party, rows []hotline.TrafficRow) int {
+func (m matter) countUndrafted(drafts []history.Draft, p hotline.Party, rows []hotline.TrafficRow) int {
 	lacking := map[string]bool{}
 	for _, row := range rows {
 		lacking[row.Source] = true
@@ -80,7 +79,7 @@ func (m matter) countUndrafted(drafts []view.Draft, p hotline.Party, rows []hotl
 		if !m.isDrafted(drafts[n:n+1], p) {
 			continue
 		}
-		for _, row := range view.TrafficOf(d.Body).Rows {
+		for _, row := range history.TrafficOf(d.Body).Rows {
 			delete(lacking, row.Source)
 		}
 	}
@@ -107,7 +106,7 @@ func findEarlierCases(ctx context.Context, log *query.Log, m matter) (map[hotlin
 
 // label returns the strictest label of our earlier requests about the matter, also of drafted ones,
 // or 0 if there are none.
-func (m matter) label(earlier map[hotline.Party]*earlierCase, drafts []view.Draft) (label hotline.TLP) {
+func (m matter) label(earlier map[hotline.Party]*earlierCase, drafts []history.Draft) (label hotline.TLP) {
 	for _, c := range earlier {
 		label = hotline.StrictestTLP(label, c.request.Label())
 	}
@@ -136,7 +135,7 @@ func findOtherAttacks(ctx context.Context, log *query.Log, m matter, states []ho
 	})
 	for _, p := range states {
 		if c := cases[p]; c != nil && c.File.Between(c.Self, p).GoesOn() {
-			from, targets = append(from, p), seq.Union(targets, targetsOf(view.TrafficOf(c.request.Body).Rows))
+			from, targets = append(from, p), seq.Union(targets, targetsOf(history.TrafficOf(c.request.Body).Rows))
 		}
 	}
 	return from, targets, err
@@ -145,7 +144,7 @@ func findOtherAttacks(ctx context.Context, log *query.Log, m matter, states []ho
 // findCases returns for each state the case of our newest request that matches, and stands.
 func findCases(ctx context.Context, log *query.Log, matches func(*hotline.Header, hotline.Body) bool) (map[hotline.Party]*earlierCase, error) {
 	recent := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: max(0, log.Time()-needs.RecentSpan)}
-	requests, err := query.OpenNewest(ctx, log, needs.Gather(recent, desk.OnlyOurs, maxEarlierRequests))
+	requests, err := query.OpenNewest(ctx, log, needs.GatherRequest(recent, desk.OnlyOurs, maxEarlierRequests))
 	if err != nil {
 		return nil, err
 	}
@@ -196,5 +195,5 @@ func newEarlierCase(c *history.Case, request *history.Entry, suite uint64) *earl
 // signed. A correction only repeats what is older.
 func speaksOfTraffic(f *casefile.File, x *casefile.Statement) bool {
 	corrects := slices.ContainsFunc(f.Corrections(), func(c *casefile.Correction) bool { return c.Main == x })
-	return !corrects && (x.Says() != 0 || len(view.TrafficOf(x.Body).Rows) > 0)
+	return !corrects && (x.Says() != 0 || len(history.TrafficOf(x.Body).Rows) > 0)
 }

@@ -6,6 +6,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -43,7 +45,7 @@ func (p *Plan) InDoubt() []InDoubt {
 	}
 	english := &view.Formatter{Book: codebook.Open(codebook.English)}
 	for _, d := range p.counts.aside {
-		x := InDoubt{Kind: d.Name(), Lines: d.Lines, Line: d.Line, Text: view.OneLine(d.Text)}
+		x := InDoubt{Kind: d.Name(), Lines: d.Lines, Line: d.Line, Text: prose.OneLine(d.Text)}
 		for _, way := range waysOf(english, d) {
 			x.Answers = append(x.Answers, Answer{way.Answer, way.Words})
 		}
@@ -76,11 +78,11 @@ func (p *Plan) Incomplete() error {
 		steps = append(steps, "run the command again, and "+f.Next)
 	}
 	if withoutRoom != nil {
-		causes = append(causes, "the drafts have no room for what is left for "+view.JoinParties(withoutRoom))
+		causes = append(causes, "the drafts have no room for what is left for "+prose.JoinParties(withoutRoom))
 		steps = append(steps, "after a release, run hotline inquire --by-state without a log")
 	}
 	if heldBack != nil {
-		causes = append(causes, "an earlier request to "+view.JoinParties(heldBack)+" holds back further sources")
+		causes = append(causes, "an earlier request to "+prose.JoinParties(heldBack)+" holds back further sources")
 		steps = append(steps, "have it released or withdraw it, and run the command again")
 	}
 	if causes == nil {
@@ -98,7 +100,7 @@ func (p *Plan) isHeldBack(x *item) bool {
 	lacking, m := uint64(x.undrafted), p.act.matter()
 	for n, d := range p.drafts {
 		if m.isDrafted(p.drafts[n:n+1], x.Party) {
-			lacking -= min(lacking, view.TrafficOf(d.Body).Omitted)
+			lacking -= min(lacking, history.TrafficOf(d.Body).Omitted)
 		}
 	}
 	return lacking > 0

@@ -16,13 +16,12 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/homekey"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 const (
@@ -83,25 +82,25 @@ func (a *act) jobOf(p hotline.Party) *job {
 // store holds the acts of one officer, sealed.
 type store struct {
 	dir     string
-	key     *homekey.Key      // nil if the group gives no key; nothing is kept then
-	earlier []homekey.Key     // these only open
-	loaded  map[string][]byte // the files that load has read, by name
+	key     *homekey.SealingKey  // nil if the group gives no key; nothing is kept then
+	earlier []homekey.SealingKey // these only open
+	loaded  map[string][]byte    // the files that load has read, by name
 }
 
 func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
 	st = &store{dir: filepath.Join(s.Settings.Home, keptDir), loaded: map[string][]byte{}}
-	if st.key, err = homekey.Fetch(ctx, s.Log().HomeKeys(), homekey.Floods); st.key == nil {
+	if st.key, err = homekey.FetchKey(ctx, s.Log().HomeKeys(), homekey.ForFloods); st.key == nil {
 		return st, err
 	}
-	st.earlier, err = homekey.FetchEarlier(ctx, s.Log().HomeKeys(), homekey.Floods)
+	st.earlier, err = homekey.FetchEarlierKeys(ctx, s.Log().HomeKeys(), homekey.ForFloods)
 	return st, err
 }
 
 func (st *store) read(name string) ([]byte, error) {
 	path := filepath.Join(st.dir, name)
-	sealed, err := ceremony.ReadFile(path+unsentSuffix, maxKeptBytes)
+	sealed, err := chain.ReadFile(path+unsentSuffix, maxKeptBytes)
 	if errors.Is(err, fs.ErrNotExist) {
-		return ceremony.ReadFile(path, maxKeptBytes)
+		return chain.ReadFile(path, maxKeptBytes)
 	}
 	return sealed, err
 }
@@ -121,7 +120,7 @@ func (st *store) load(name string) (*act, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	text := homekey.Open(name, sealed, append([]homekey.Key{*st.key}, st.earlier...)...)
+	text := homekey.Unseal(name, sealed, append([]homekey.SealingKey{*st.key}, st.earlier...)...)
 	if text == nil {
 		return nil, fault.Say(hotline.CodeUnreadable, "give the log again", "flood-kept-unread")
 	}
@@ -204,7 +203,7 @@ func (a *act) waiting() Waiting {
 	return w
 }
 
-func isName(name string) bool { return len(name) == 2*sha256.Size && needs.IsLowerHex(name) }
+func isName(name string) bool { return len(name) == 2*sha256.Size && form.IsLowerHex(name) }
 
 func errNoSuchAct() error {
 	return fault.Say(hotline.CodeNotFound, "give the log again", "flood-gone")

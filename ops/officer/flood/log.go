@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -141,10 +142,10 @@ func (l *Log) Describe(f *view.Formatter) []string {
 		texts = append(texts, l.describePeriod(f))
 	}
 	if l.Places != nil {
-		texts = append(texts, codebook.Sentence(f.Say("rows-places", "list", view.OneLine(strings.Join(l.Places, ", ")))))
+		texts = append(texts, codebook.Sentence(f.Say("rows-places", "list", prose.OneLine(strings.Join(l.Places, ", ")))))
 	}
 	if l.HourTwice != nil {
-		texts = append(texts, codebook.Sentence(f.Say("rows-hour-twice", "list", view.OneLine(strings.Join(l.HourTwice, ", ")))))
+		texts = append(texts, codebook.Sentence(f.Say("rows-hour-twice", "list", prose.OneLine(strings.Join(l.HourTwice, ", ")))))
 	}
 	texts = appendCount(texts, f.Book, "write.flood-outside", l.Outside)
 	texts = appendCount(texts, f.Book, "write.flood-left-out", l.LeftOut)
@@ -169,7 +170,7 @@ func appendCount(texts []string, b *codebook.Book, text codebook.Key, n int) []s
 }
 
 func quoteLine(b *codebook.Book, n int, text string) string {
-	return b.Text("write.flood-line", "line", strconv.Itoa(n), "text", view.OneLine(text))
+	return b.Text("write.flood-line", "line", strconv.Itoa(n), "text", prose.OneLine(text))
 }
 
 // Question is about a kind of line that is not counted until the officer has answered.
@@ -269,7 +270,7 @@ func checkDoubts(doubts []*reading.Doubt) error {
 		return nil
 	}
 	d := doubts[0]
-	err := fault.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", view.OneLine(d.Text), "cause", doubtTexts[d.Kind])
+	err := fault.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", prose.OneLine(d.Text), "cause", doubtTexts[d.Kind])
 	return fault.WithHint(err, hintOfWays(d))
 }
 
@@ -286,14 +287,14 @@ func (l *Log) chosen(t Targets) (chosen reading.TargetChoice, _ error) {
 	for _, text := range t.Chosen {
 		networks, err := strict.Networks(text)
 		if err != nil {
-			return chosen, fault.SayWrong(FieldTargets, "target-unread", "text", view.Cut(view.OneLine(text), 50))
+			return chosen, fault.SayWrong(FieldTargets, "target-unread", "text", prose.Cut(prose.OneLine(text), 50))
 		}
 		chosen.Chosen = append(chosen.Chosen, networks...)
 	}
 	if t.Server != "" {
 		server, err := strict.Networks(t.Server)
 		if err != nil || len(server) != 1 || !server[0].IsSingleIP() {
-			return chosen, fault.SayWrong(FieldServer, "end-unread", "text", view.Cut(view.OneLine(t.Server), 50))
+			return chosen, fault.SayWrong(FieldServer, "end-unread", "text", prose.Cut(prose.OneLine(t.Server), 50))
 		}
 		chosen.Server, chosen.Chosen = server[0].Addr(), append(chosen.Chosen, server[0])
 	} else if len(l.Targets) == 0 && len(chosen.Chosen) == 1 && chosen.Chosen[0].IsSingleIP() {

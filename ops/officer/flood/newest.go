@@ -13,5 +13,5 @@ func NewerRound(b *codebook.Book, f *casefile.File, sample hotline.ID) (x *casef
 	if x = sources.RoundAfter(f, f.Find(sample)); x == nil {
 		return nil, ""
 	}
-	return x, sources.Count(b, hotline.TrafficOf(x.Body))
+	return x, sources.SourceCountText(b, hotline.TrafficOf(x.Body))
 }

@@ -10,9 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sign"
-	"example.org/hotline/ops/officer/view"
 )
 
 // An act is partial if it has set lines in doubt aside. Their traffic is older than its requests,
@@ -194,13 +193,13 @@ func (d *divider) waitingRequest(p hotline.Party) told {
 	return told{}
 }
 
-func hasID(id hotline.ID) func(view.Draft) bool {
-	return func(d view.Draft) bool { return d.Statement.ID == id }
+func hasID(id hotline.ID) func(history.Draft) bool {
+	return func(d history.Draft) bool { return d.Statement.ID == id }
 }
 
 // withoutReplaced returns the drafts that stay if the plan is sent. It forgets the replacement of a
 // request that is not among them.
-func (p *Plan) withoutReplaced(drafts []view.Draft) []view.Draft {
+func (p *Plan) withoutReplaced(drafts []history.Draft) []history.Draft {
 	gone := map[hotline.ID]bool{}
 	for _, x := range p.items {
 		if x.isReplacing = x.Ticked && slices.ContainsFunc(drafts, hasID(x.job.Replaces)); !x.isReplacing {
@@ -211,12 +210,12 @@ func (p *Plan) withoutReplaced(drafts []view.Draft) []view.Draft {
 			gone[list.Statement.ID] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(drafts), func(d view.Draft) bool { return gone[d.Statement.ID] })
+	return slices.DeleteFunc(slices.Clone(drafts), func(d history.Draft) bool { return gone[d.Statement.ID] })
 }
 
 // withdrawReplaced withdraws the draft that an item replaces, with its list. It fails if that has
 // just been released, so the state is not asked twice.
-func withdrawReplaced(ctx context.Context, signer *officer.Signer, outage *sign.Outage, x *item) error {
+func withdrawReplaced(ctx context.Context, signer *officer.Signer, outage *officer.Outage, x *item) error {
 	if !x.isReplacing {
 		return nil
 	}

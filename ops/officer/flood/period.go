@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -60,7 +61,7 @@ func (l *Log) checkPeriod() error {
 	if l.reading.From.Time == 0 {
 		field = FieldUntil
 	}
-	return fault.SayWrong(field, "flood-backwards", "first", view.Clock(from), "last", view.Clock(to))
+	return fault.SayWrong(field, "flood-backwards", "first", prose.Clock(from), "last", prose.Clock(to))
 }
 
 func (l *Log) describePeriod(f *view.Formatter) string {

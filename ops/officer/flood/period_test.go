@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -40,7 +41,7 @@ func TestBareTimeIsOnTheDayOfTheLog(t *testing.T) {
 		end, ok := ParseClock(c.clock)
 		got := end.within(&reading.Flood{First: inMarch(t, c.first), Last: inMarch(t, c.last)}, from)
 		if !ok || got != (End{Time: inMarch(t, c.want)}) {
-			t.Errorf("%+v: got %s", c, view.Clock(got.Time))
+			t.Errorf("%+v: got %s", c, prose.Clock(got.Time))
 		}
 	}
 }

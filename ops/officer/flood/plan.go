@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -36,7 +35,7 @@ type Plan struct {
 	log      *query.Log
 	format   *view.Formatter
 	snapshot *query.Snapshot
-	drafts   []view.Draft // those of the snapshot that have not expired
+	drafts   []history.Draft // those of the snapshot that have not expired
 	claims   *claims
 	store    *store
 	act      *act
@@ -134,7 +133,7 @@ func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
 		return nil, err
 	}
 	var logged *history.Case
-	if i := slices.IndexFunc(p.drafts, func(d view.Draft) bool { return d.Statement.ID == j.Request }); i >= 0 {
+	if i := slices.IndexFunc(p.drafts, func(d history.Draft) bool { return d.Statement.ID == j.Request }); i >= 0 {
 		x.Step, x.sample = Drafted, p.drafts[i].Statement
 	} else if e, err := p.log.Entry(ctx, j.Request.String()); err == nil {
 		if logged, err = p.log.History(ctx, *e.Case); err != nil {
@@ -144,7 +143,7 @@ func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
 		x.setRows(p.withoutCorrected(logged, x.Rows))
 	} else if !fault.IsNotFound(err) {
 		return nil, err
-	} else if x.sample = sign.Pending(&p.log.Profile, j.Request); x.sample != nil {
+	} else if x.sample = officer.Pending(&p.log.Profile, j.Request); x.sample != nil {
 		x.isPending = true
 	} else if !j.Submitted {
 		return nil, nil
@@ -164,8 +163,8 @@ func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
 
 // locate notes where a request that was signed before is now, and its list. c is its case, or nil
 // while the request is a draft.
-func (p *Plan) locate(l *Line, request hotline.ID, drafts []view.Draft, c *history.Case) {
-	if i := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == request }); i >= 0 {
+func (p *Plan) locate(l *Line, request hotline.ID, drafts []history.Draft, c *history.Case) {
+	if i := slices.IndexFunc(drafts, func(d history.Draft) bool { return d.Statement.ID == request }); i >= 0 {
 		l.found = p.placeOfDraft(&drafts[i])
 	} else if c != nil {
 		l.found = placeInLog(c.Find(request))
@@ -180,7 +179,7 @@ func (p *Plan) locate(l *Line, request hotline.ID, drafts []view.Draft, c *histo
 	}
 }
 
-func (p *Plan) placeOfDraft(d *view.Draft) *view.Sent {
+func (p *Plan) placeOfDraft(d *history.Draft) *view.Sent {
 	next := p.log.Directory().Officer(d.Next())
 	if next == nil { // The releaser has left the directory since.
 		next = &hotline.Officer{Name: p.log.Author(codebook.Open(codebook.English), p.log.Party(), d.Next())}
@@ -262,7 +261,7 @@ func (p *Plan) build(ctx context.Context, s *officer.Session, x *item) error {
 	if err != nil {
 		return err
 	}
-	if x.sample, err = sign.Planned(request.Parts[0].Unsigned); err != nil {
+	if x.sample, err = officer.Planned(request.Parts[0].Unsigned); err != nil {
 		return err
 	}
 	x.request = request

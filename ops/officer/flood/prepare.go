@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
@@ -49,7 +50,7 @@ type Choice struct {
 
 // setByState lists the answers that differ between states, and so cannot be given for all.
 var setByState = append([]string{schema.To, schema.Observation, schema.Target, schema.Case, schema.Re, schema.Onward,
-	schema.ReplaceObservations, schema.WholeBody}, ends.Fields...)
+	schema.ReplaceObservations, schema.WholeBody}, ends.EndFields...)
 
 // Prepare plans the act for a log, and reviews it. Call it again after each change of the choice.
 // The refusal of a choice or an answer names its field.
@@ -199,7 +200,7 @@ func (d *divider) begin(status hotline.Status) (err error) {
 	targets := slices.Sorted(maps.Keys(attacked))
 	for _, target := range targets {
 		if of := d.owners.Of(history.Addr(target)); len(of) > 0 && !slices.Contains(of, d.log.Party()) {
-			err := fault.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", view.JoinParties(of))
+			err := fault.SayWrong(FieldTargets, "flood-foreign-target", "address", target, "parties", prose.JoinParties(of))
 			return fault.WithHint(err, "choose only our own targets; --"+FieldIgnore+" PARTY ignores a list that is wrong")
 		}
 	}
@@ -375,7 +376,7 @@ func (t *Table) heldBack() (count int, states []hotline.Party) {
 
 // withoutCorrected takes out the addresses that we have called wrong in a case, and says so.
 func (p *Plan) withoutCorrected(c *history.Case, rows []hotline.TrafficRow) []hotline.TrafficRow {
-	wrong := draft.TakenBack(c)
+	wrong := draft.ValuesTakenBack(c)
 	if len(wrong) == 0 {
 		return rows
 	}
@@ -493,7 +494,7 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 		language = string(d.format.Language())
 	}
 	say := func(text codebook.Key) string { return form.CodebookFor(language).Text(text) }
-	sample := plan.Sample(rows, d.roomForRows(j))
+	sample := plan.SampleRows(rows, d.roomForRows(j))
 	closing := []string{say("write.flood-forged")}
 	if sample.Omitted > 0 {
 		closing = append(closing, say("write.flood-sample"))

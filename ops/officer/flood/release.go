@@ -26,20 +26,20 @@ import (
 // ticked at first. Clear Line.Ticked to leave a state's drafts waiting.
 type Release struct {
 	Table
-	drafts map[*Line][]*view.Draft // the request before its list
+	drafts map[*Line][]*history.Draft // the request before its list
 	act    *officer.Act
 	lineOf []*Line // for each part of act
 	made   time.Time
 }
 
 // Drafts returns the drafts of a line: its request, its list, or both in that order.
-func (r *Release) Drafts(l *Line) []*view.Draft { return r.drafts[l] }
+func (r *Release) Drafts(l *Line) []*history.Draft { return r.drafts[l] }
 
 // Together returns the drafts among all that belong to the same flood as a statement: the requests
 // to single states, and the lists, with its author and its time. It returns nil unless there is a
 // list among them or more than one request, or the statement itself has left. It also returns nil
 // if a table would not show all that is signed, as for a correction.
-func Together(st *hotline.Statement, body hotline.Body, all []view.Draft) (drafts []*view.Draft) {
+func Together(st *hotline.Statement, body hotline.Body, all []history.Draft) (drafts []*history.Draft) {
 	h := &st.Header
 	if !sources.IsOfFlood(h, body) {
 		return nil
@@ -59,7 +59,7 @@ func Together(st *hotline.Statement, body hotline.Body, all []view.Draft) (draft
 		}
 		drafts = append(drafts, d)
 	}
-	if len(drafts) == 1 && drafts[0].Statement.ID == st.ID && !draft.IsList(drafts[0]) {
+	if len(drafts) == 1 && drafts[0].Statement.ID == st.ID && !draft.IsDraftedList(drafts[0]) {
 		return nil
 	}
 	return drafts
@@ -67,13 +67,13 @@ func Together(st *hotline.Statement, body hotline.Body, all []view.Draft) (draft
 
 // isPlainList reports whether a draft is a list that has no words of its drafter, and the label of
 // its request if that is among all.
-func isPlainList(d *view.Draft, all []view.Draft) bool {
-	if !draft.IsList(d) {
+func isPlainList(d *history.Draft, all []history.Draft) bool {
+	if !draft.IsDraftedList(d) {
 		return false
 	}
 	h := &d.Statement.Header
 	sample := &hotline.Statement{Header: *h}
-	if i := slices.IndexFunc(all, func(x view.Draft) bool { return x.Statement.ID == *h.Re }); i >= 0 {
+	if i := slices.IndexFunc(all, func(x history.Draft) bool { return x.Statement.ID == *h.Re }); i >= 0 {
 		sample = all[i].Statement
 	}
 	plain := compose.ListAfter(sample, new(*d.Body.(*hotline.Evidence).File), nil)
@@ -81,7 +81,7 @@ func isPlainList(d *view.Draft, all []view.Draft) bool {
 }
 
 // Parties returns the addressees of drafts, sorted.
-func Parties(drafts []*view.Draft) (parties []hotline.Party) {
+func Parties(drafts []*history.Draft) (parties []hotline.Party) {
 	for _, d := range drafts {
 		parties = append(parties, d.Statement.Header.To...)
 	}
@@ -90,7 +90,7 @@ func Parties(drafts []*view.Draft) (parties []hotline.Party) {
 
 // findTogether is Together for the id of a draft, or of a statement that has left. So a release
 // that was interrupted can be repeated with the same id.
-func findTogether(ctx context.Context, log *query.Log, id string) ([]*view.Draft, error) {
+func findTogether(ctx context.Context, log *query.Log, id string) ([]*history.Draft, error) {
 	all, err := log.Drafts(ctx)
 	if err != nil {
 		return nil, err
@@ -117,13 +117,13 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	defer reads.End()
 	log := s.Log()
 	drafts, err := findTogether(ctx, log, id)
-	drafts = slices.DeleteFunc(drafts, func(d *view.Draft) bool { return d.Next() != s.Self.Key.ID() })
+	drafts = slices.DeleteFunc(drafts, func(d *history.Draft) bool { return d.Next() != s.Self.Key.ID() })
 	if len(drafts) == 0 {
 		return nil, err
 	}
 	log.Expect(ctx, needs.Needs{Status: true, Networks: true})
 	for _, d := range drafts {
-		log.Expect(ctx, needs.ToSign(&d.Statement.Header, d.Body))
+		log.Expect(ctx, needs.NeedsToSign(&d.Statement.Header, d.Body))
 	}
 	if ctx, _, err = query.TakeSnapshot(ctx, log); err != nil {
 		return nil, err
@@ -132,9 +132,9 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	if err != nil {
 		return nil, err
 	}
-	r := &Release{Table: Table{Status: drafts[0].Statement.Header.Status}, drafts: map[*Line][]*view.Draft{}}
+	r := &Release{Table: Table{Status: drafts[0].Statement.Header.Status}, drafts: map[*Line][]*history.Draft{}}
 	lines := map[hotline.ID]*Line{} // by the id of the statement with the sample
-	slices.SortStableFunc(drafts, func(a, b *view.Draft) int { return cmp.Compare(a.Statement.Header.Kind, b.Statement.Header.Kind) })
+	slices.SortStableFunc(drafts, func(a, b *history.Draft) int { return cmp.Compare(a.Statement.Header.Kind, b.Statement.Header.Kind) })
 	r.act, r.made = s.PrepareRelease(drafts...), s.Now()
 	r.act.IsOfFlood = true
 	reviewed, err := r.act.Review(ctx, f)
@@ -143,7 +143,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	}
 	for n, d := range drafts {
 		sample := d.Statement.ID
-		if draft.IsList(d) {
+		if draft.IsDraftedList(d) {
 			sample = *d.Statement.Header.Re
 		}
 		l := lines[sample]
@@ -157,7 +157,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 		l.take(d, reviewed.Each[n])
 	}
 	for _, l := range r.Lines {
-		l.ListWaits = !l.HasList && view.TrafficOf(l.Body).Omitted > 0
+		l.ListWaits = !l.HasList && history.TrafficOf(l.Body).Omitted > 0
 		r.Targets = seq.Union(r.Targets, targetsOf(l.Rows))
 	}
 	r.complete(ctx, f, log, c)
@@ -165,9 +165,9 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 }
 
 // take adds a reviewed draft to a line.
-func (l *Line) take(d *view.Draft, r *officer.SigningReview) {
+func (l *Line) take(d *history.Draft, r *officer.SigningReview) {
 	l.reviews = append(l.reviews, r)
-	if draft.IsList(d) {
+	if draft.IsDraftedList(d) {
 		l.HasList = true
 		l.setRows(r.Listed)
 		return
@@ -176,7 +176,7 @@ func (l *Line) take(d *view.Draft, r *officer.SigningReview) {
 	if d.Statement.Header.Case != nil {
 		l.Step = AskAgain
 	}
-	l.setRows(view.TrafficOf(d.Body).Rows)
+	l.setRows(history.TrafficOf(d.Body).Rows)
 }
 
 // Send releases the drafts of the ticked lines, the requests first. After an error nothing has been
@@ -197,7 +197,7 @@ func (r *Release) Send(ctx context.Context, s *officer.Session, given officer.Co
 		case part.Skipped:
 		case part.Err != nil:
 			l.Err = cmp.Or(l.Err, part.Err)
-		case draft.IsList(part.Draft):
+		case draft.IsDraftedList(part.Draft):
 			l.ListSent = part.Sent
 		default:
 			l.Sent = part.Sent
@@ -234,6 +234,6 @@ func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []h
 
 // ListsOf returns the lists among all that follow a draft. A corrected request has one for
 // each round that it replaces.
-func ListsOf(d *view.Draft, all []view.Draft) []*view.Draft {
+func ListsOf(d *history.Draft, all []history.Draft) []*history.Draft {
 	return draft.ListsReleasedWith(d, all)
 }

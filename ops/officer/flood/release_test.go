@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // forged holds the sentence by which the drafts of 0.11 are known as a flood's, in each language.
@@ -29,14 +29,14 @@ var forged = map[string]string{
 // Promise: requests with the same author and time are released together only if they are a flood's.
 func TestOnlyAFloodIsReleasedTogether(t *testing.T) {
 	for language, sentence := range forged {
-		var all []view.Draft
+		var all []history.Draft
 		for n, question := range []string{"Who?", sentence, "Why?", sentence} {
 			h := hotline.Header{Kind: hotline.KindInquiry, Issued: 1, Authors: []keys.ID{{1}}, To: []hotline.Party{"XA"}}
-			all = append(all, view.Draft{Statement: &hotline.Statement{ID: hotline.ID{byte(n)}, Header: h},
+			all = append(all, history.Draft{Statement: &hotline.Statement{ID: hotline.ID{byte(n)}, Header: h},
 				Body: &hotline.Inquiry{Language: language, Questions: []string{"Please stop.", question}}})
 		}
-		ofFlood := []*view.Draft{&all[1], &all[3]}
-		for n, want := range [][]*view.Draft{nil, ofFlood, nil, ofFlood} {
+		ofFlood := []*history.Draft{&all[1], &all[3]}
+		for n, want := range [][]*history.Draft{nil, ofFlood, nil, ofFlood} {
 			if got := flood.Together(all[n].Statement, all[n].Body, all); !slices.Equal(got, want) {
 				t.Errorf("in %q, draft %d goes with %d drafts, want %d", language, n, len(got), len(want))
 			}

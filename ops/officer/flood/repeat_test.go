@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -110,7 +111,7 @@ func (b *flooded) send(plan *flood.Plan) {
 	b.must(plan.Err())
 }
 
-func (b *flooded) drafts() []view.Draft {
+func (b *flooded) drafts() []history.Draft {
 	b.Helper()
 	list, err := b.releaser.Reader().Drafts(b.Context())
 	b.must(err)
@@ -158,7 +159,7 @@ func (b *flooded) wantEachGot(kind hotline.Kind, when string) {
 		b.must(err)
 		list, err := os.ReadFile(saved.Path)
 		b.must(err)
-		if n := strings.Count(string(list), ","+networks[p]+"."); n != sourcesOfEach || saved.Name != sources.FileName {
+		if n := strings.Count(string(list), ","+networks[p]+"."); n != sourcesOfEach || saved.Name != sources.ListFileName {
 			b.Errorf("%s: the list of %s has %d sources", when, p, n)
 		}
 	}

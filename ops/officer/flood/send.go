@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -58,7 +57,7 @@ func (p *Plan) Send(ctx context.Context, s *officer.Session, given officer.Conse
 		return err
 	}
 	p.log.Warn(p.keepTold())
-	var outage sign.Outage
+	var outage officer.Outage
 	for _, x := range leaving {
 		if x.Err = withdrawReplaced(ctx, s.Signer(), &outage, x); x.Err == nil {
 			x.Sent, x.Err = submit(ctx, s, &outage, outgoing{x.request, x.sample}, given)
@@ -109,14 +108,14 @@ func (p *Plan) untickAskedMeanwhile(ctx context.Context, log *query.Log) error {
 }
 
 // sendLists drafts the list of each state whose request our group has.
-func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *sign.Outage) {
+func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *officer.Outage) {
 	lists := map[*item]outgoing{}
 	for _, x := range p.items {
 		if !x.Ticked || !x.HasList || x.ListWaits || x.Err != nil {
 			continue
 		}
 		x.job.Submitted = true
-		if pending := sign.Pending(&p.log.Profile, x.job.ListID); pending != nil {
+		if pending := officer.Pending(&p.log.Profile, x.job.ListID); pending != nil {
 			lists[x] = outgoing{statement: pending}
 			continue
 		}
@@ -125,7 +124,7 @@ func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *sign.O
 			if err != nil {
 				return err
 			}
-			st, err := sign.Planned(list.Parts[0].Unsigned)
+			st, err := officer.Planned(list.Parts[0].Unsigned)
 			if err == nil {
 				x.job.ListID, lists[x] = st.ID, outgoing{list, st}
 			}
@@ -150,7 +149,7 @@ type outgoing struct {
 	statement *hotline.Statement
 }
 
-func submit(ctx context.Context, s *officer.Session, outage *sign.Outage, x outgoing, given officer.Consent) (sent *view.Sent, err error) {
+func submit(ctx context.Context, s *officer.Session, outage *officer.Outage, x outgoing, given officer.Consent) (sent *view.Sent, err error) {
 	err = outage.Try(func() (err error) {
 		if x.act == nil {
 			sent, err = s.Signer().Send(ctx, x.statement.Raw, "")

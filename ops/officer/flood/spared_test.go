@@ -26,13 +26,13 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 		b.send(b.prepare(b.drafter, b.newTarget(), logOfNow()))
 		b.releaseOnce()
 		time.Sleep(time.Minute)
-		home := b.states["XA"].Settings.Home
-		ownList, settings := filepath.Join(home, "spared.txt"), filepath.Join(home, profile.SettingsFile)
+		homeDir := b.states["XA"].Settings.Home
+		ownList, settings := filepath.Join(homeDir, "spared.txt"), filepath.Join(homeDir, profile.SettingsFile)
 		text, err := os.ReadFile(settings)
 		b.must(err)
 		b.must(os.WriteFile(settings, append([]byte("spared = 'spared.txt'\n"), text...), 0o600))
 		s := *b.states["XA"]
-		s.Settings, _, err = officer.Load(home)
+		s.Settings, _, err = officer.Load(homeDir)
 		b.must(err)
 		reply, err := s.Client.Do(b.Context(), &desk.Request{Inbox: &desk.InboxRequest{Limit: 100}})
 		b.must(err)

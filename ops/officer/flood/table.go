@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
@@ -269,7 +268,7 @@ func readClaims(ctx context.Context, log *query.Log) (*claims, error) {
 		}
 		c.of[party] = &reading.NetworkClaim{Sent: list.Sent, Networks: networks}
 	}
-	c.of[log.Party()] = &reading.NetworkClaim{Networks: profile.OurNetworks(&log.Profile)}
+	c.of[log.Party()] = &reading.NetworkClaim{Networks: log.OurNetworks()}
 	reading.CompareClaims(c.of)
 	return c, nil
 }
@@ -298,7 +297,7 @@ func (c *claims) describe(f *view.Formatter, p hotline.Party) string {
 // notes names the states whose lists overlap, are missing or are unread.
 func (c *claims) notes(f *view.Formatter, log *query.Log) (texts []string) {
 	var missing, overlapping []hotline.Party
-	for _, choice := range profile.AddresseeChoices(&log.Profile, hotline.KindInquiry, hotline.Actual) {
+	for _, choice := range log.AddresseeChoices(hotline.KindInquiry, hotline.Actual) {
 		if p := hotline.Party(choice.Answer); c.of[p] == nil && !slices.Contains(c.unread, p) {
 			missing = append(missing, p)
 		}

@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -136,7 +135,7 @@ func BodyFromAnswers(f *Form, a Answers, subject hotline.Body) (hotline.Body, er
 		}
 	}
 	var inherited hotline.Facts
-	if of := view.FactsOf(subject); of != nil {
+	if of := history.FactsOf(subject); of != nil {
 		inherited = *of
 	}
 	if p, ok := b.(*hotline.Progress); ok {

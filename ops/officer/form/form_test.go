@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -22,7 +22,7 @@ func TestEmptiedAnswerStaysEmpty(t *testing.T) {
 	alert := hotlinetest.AlertBody()
 	alert.Facts.Indicators, alert.Facts.Actor = []string{"secret.example.org"}, 3
 	b, err := BodyFromAnswers(Of(hotline.KindAlert), Answers{"indicator": {}, "actor": {""}}, alert)
-	if got := view.FactsOf(b); err != nil || got.Indicators != nil || got.Actor != 1 {
+	if got := history.FactsOf(b); err != nil || got.Indicators != nil || got.Actor != 1 {
 		t.Errorf("%+v, %v", got, err)
 	}
 }

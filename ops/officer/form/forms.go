@@ -17,8 +17,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -344,7 +342,7 @@ func observationFormFields(k hotline.Kind) []Field {
 		"address that is the attacked end: keeps or turns its rows, and ends the doubt about them",
 		"address of a sinkhole, a resolver or a proxy: its rows keep only the caller, as a victim",
 	} {
-		list = append(list, Field{Name: ends.Fields[i], Help: help, Many: true, Commas: true})
+		list = append(list, Field{Name: ends.EndFields[i], Help: help, Many: true, Commas: true})
 	}
 	if k != hotline.KindDetection {
 		list = append(list, Field{Name: schema.Target, Many: true, Commas: true,
@@ -377,18 +375,6 @@ func IsFieldRequired(k hotline.Kind, fieldName string) bool {
 	}
 	return slices.ContainsFunc(schema.Values(k.Rules().Body()),
 		func(v schema.Value) bool { return v.Flag == fieldName && v.Required })
-}
-
-// Needs returns what is read to fill in the form and to sign its statement.
-func (f *Form) Needs(subject string, a Answers) needs.Needs {
-	n := needs.ToSign(&hotline.Header{Kind: f.Kind}, &hotline.Note{Text: a.Text(schema.Text)})
-	n.Cases = []string{subject, a.Text(schema.Re), a.Text(schema.Case)}
-	if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
-		n.Hits, n.Networks = subject != "", true
-	}
-	n.Networks = n.Networks || history.Decides(f.Kind)
-	n.Strict = n.Strict || history.Decides(f.Kind)
-	return n
 }
 
 // CanReferTo reports whether a form can be about a statement.

@@ -23,10 +23,10 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Input is a filled form, parsed. Nothing after [Parse] looks up an answer by its name.
@@ -70,7 +70,7 @@ type Input struct {
 // References holds the ids, or prefixes of ids, by which a form names what it builds on.
 type References struct {
 	Subject, Re, Case, Onward string
-	Ends                      ends.Said // how to take the hit and the rows
+	Ends                      ends.EndsSaid // how to take the hit and the rows
 }
 
 // ReferencesOf returns the references of a form, which need not be complete.
@@ -255,7 +255,7 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 		}
 	}
 	body, err := BodyFromAnswers(f, a, nil)
-	if err == nil && f.Kind == hotline.KindText && view.TextOf(body) == "" {
+	if err == nil && f.Kind == hotline.KindText && history.TextOf(body) == "" {
 		return fault.SayWrong(schema.Text, "no-words")
 	}
 	return err
@@ -399,7 +399,7 @@ func (in *Input) findInvalidAnswer(referencedBody hotline.Body, validationErr er
 // checkEventStateGiven refuses a message that would report a state of the event, such as "ongoing",
 // that no officer entered. A final report closes the case, so it never inherits "ongoing".
 func (in *Input) checkEventStateGiven(body, subject hotline.Body) error {
-	a, facts := in.answers, view.FactsOf(body)
+	a, facts := in.answers, history.FactsOf(body)
 	if facts == nil || !in.Kind.Rules().Delivered || a.Text(schema.WholeBody) != "" {
 		return nil
 	}
@@ -412,7 +412,7 @@ func (in *Input) checkEventStateGiven(body, subject hotline.Body) error {
 		return nil
 	case final && facts.State == stateOngoing:
 		return fault.SayWrong(schema.State, "final-state")
-	case answered || view.FactsOf(subject) == nil:
+	case answered || history.FactsOf(subject) == nil:
 		return fault.SayWrong(schema.State, "no-state")
 	}
 	return nil
@@ -423,7 +423,7 @@ func (in *Input) checkEventStateGiven(body, subject hotline.Body) error {
 // an older suite it refuses answers to these fields.
 func (in *Input) fillSuite3IncidentFields(body hotline.Body) error {
 	a, c := in.answers, in.convention
-	if view.IncidentFactsOf(body) == nil || a.Text(schema.WholeBody) != "" {
+	if history.IncidentFactsOf(body) == nil || a.Text(schema.WholeBody) != "" {
 		return nil
 	}
 	for _, name := range flagsWhere(func(f *schema.Field) bool { return f.Suite > c.Suite }) {
@@ -468,7 +468,7 @@ func HashLocalFile(formField, path string) (*hotline.File, error) {
 	case err != nil:
 		return nil, fault.SayWrong(formField, "no-file", "file", path)
 	case size == 0 || size > hotline.MaxFile:
-		return nil, fault.SayWrong(formField, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
+		return nil, fault.SayWrong(formField, "file-size", "file", path, "most", prose.Bytes(hotline.MaxFile))
 	}
 	return &hotline.File{Name: sanitizeFileName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
 }
@@ -486,7 +486,7 @@ func OpenRegularFile(path string) (*os.File, error) {
 // sanitizeFileName returns a file's base name as a statement may hold it: one line of visible
 // characters, truncated at the front if it is too long.
 func sanitizeFileName(path string) string {
-	name := []rune(view.OneLine(filepath.Base(path)))
+	name := []rune(prose.OneLine(filepath.Base(path)))
 	for len(string(name)) > hotline.MaxName {
 		name = name[1:]
 	}

@@ -14,9 +14,8 @@ import (
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Normalized returns a copy of the answers with party codes, ids, times and networks converted to
@@ -54,7 +53,7 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 	case fieldName == schema.Network:
 		return parseNetworkList
 	case fieldName == schema.Target:
-		return func(text string) ([]string, error) { return splitList(defang.Undo(text)), nil }
+		return func(text string) ([]string, error) { return splitList(defang.Refang(text)), nil }
 	case fieldName == schema.Concerned:
 		return func(text string) ([]string, error) {
 			return strings.Fields(strings.ToUpper(strings.Join(splitList(text), " "))), nil
@@ -62,7 +61,7 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 	case fieldName == schema.LeadsTo:
 		return one(strict.Party)
 	case fieldName == schema.Case, fieldName == schema.Re, fieldName == schema.Onward:
-		return one(needs.PlainID)
+		return one(PlainID)
 	case fieldName == schema.Language:
 		return one(func(text string) string { return strings.ReplaceAll(strict.Bare(text), "_", "-") })
 	case schema.ByFlag(fieldName).IsEnd:
@@ -85,7 +84,7 @@ func normalizeTime(text string) string {
 
 // normalizeEnd is normalizeTime for the end of a period. A date alone includes that day.
 func normalizeEnd(text string) string {
-	if date := dayonly.Date(text); date != "" {
+	if date := dayonly.DateOnly(text); date != "" {
 		return date + "T23:59:59Z"
 	}
 	return normalizeTime(text)
@@ -107,7 +106,7 @@ func asMalformedFailure(err error) error {
 
 // parseNetworkList reads a list of networks, ranges and addresses. An address is a network of one.
 func parseNetworkList(text string) (list []string, err error) {
-	for _, part := range splitList(defang.Undo(codebook.WithoutIsolates(text))) {
+	for _, part := range splitList(defang.Refang(codebook.WithoutIsolates(text))) {
 		words := []string{part}
 		if _, err := strict.Networks(part); err != nil {
 			words = strings.Fields(part) // a range or a mask has spaces too, so it is tried first
@@ -120,7 +119,7 @@ func parseNetworkList(text string) (list []string, err error) {
 					"network", p.Masked()))
 			} else if err != nil {
 				return nil, asMalformedFailure(fault.SayWrong(schema.Network, "target-unread", "text",
-					view.Cut(view.OneLine(word), 50)))
+					prose.Cut(prose.OneLine(word), 50)))
 			}
 			list = append(list, seq.Map(networks, netip.Prefix.String)...)
 		}

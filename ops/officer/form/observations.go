@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // NoRows is the value of the field "observation" that omits the observations of the hit or the
@@ -54,7 +54,7 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 	for _, text := range NonEmptyValues(a, schema.Target) {
 		networks, err := strict.Networks(text)
 		if err != nil {
-			return nil, fault.SayWrong(schema.Target, "target-unread", "text", view.Cut(view.OneLine(text), 50))
+			return nil, fault.SayWrong(schema.Target, "target-unread", "text", prose.Cut(prose.OneLine(text), 50))
 		}
 		list = append(list, networks...)
 	}
@@ -63,19 +63,19 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 
 // ParseEnds returns what the answers say about the ends of the traffic. With an error, it lacks the
 // addresses that cannot be read.
-func ParseEnds(a Answers) (said ends.Said, err error) {
+func ParseEnds(a Answers) (said ends.EndsSaid, err error) {
 	read := func(name string) (list []string) {
-		for _, text := range splitList(defang.Undo(strings.Join(a[name], ","))) {
+		for _, text := range splitList(defang.Refang(strings.Join(a[name], ","))) {
 			addr, unread := netip.ParseAddr(ipvalue.WithoutPort(text))
 			if unread != nil {
-				err = fault.SayWrong(name, "end-unread", "text", view.Cut(view.OneLine(text), 50))
+				err = fault.SayWrong(name, "end-unread", "text", prose.Cut(prose.OneLine(text), 50))
 				continue
 			}
 			list = append(list, addr.Unmap().String())
 		}
 		return list
 	}
-	said = ends.Said{Attackers: read(schema.Attacker), Victims: read(schema.Victim), Bystanders: read(schema.Bystander),
+	said = ends.EndsSaid{Attackers: read(schema.Attacker), Victims: read(schema.Victim), Bystanders: read(schema.Bystander),
 		Incident: strings.ToLower(strings.TrimSpace(a.Text(schema.Incident))), Indicators: a[schema.Indicator]}
 	hasOtherRole := seq.In(slices.Concat(said.Victims, said.Bystanders))
 	for _, addr := range said.Attackers {
@@ -88,7 +88,7 @@ func ParseEnds(a Answers) (said ends.Said, err error) {
 
 // PasteFailure returns the refusal that names the cause of a problem.
 func PasteFailure(p *values.Problem) error {
-	args := []any{"line", p.Line, "text", view.OneLine(p.Text)}
+	args := []any{"line", p.Line, "text", prose.OneLine(p.Text)}
 	switch p.Cause {
 	case values.DayOrMonth:
 		return fault.SayWrong(schema.Observation, "row-date", args...)
@@ -111,7 +111,7 @@ func PasteFailure(p *values.Problem) error {
 	case values.InMail:
 		return fault.SayWrong(schema.Observation, "row-in-mail", args...)
 	case values.WrongMapping:
-		return fault.SayWrong(schema.Observation, "rows-map", "text", view.OneLine(p.Text))
+		return fault.SayWrong(schema.Observation, "rows-map", "text", prose.OneLine(p.Text))
 	case values.TooManyRows:
 		return fault.SayWrong(schema.Observation, "rows-too-many", "line", p.Line)
 	}
@@ -136,7 +136,7 @@ func ReadObservations(given []string, c reading.Context) (*reading.Result, error
 
 // explainNoRows returns the refusal of texts that gave no row.
 func explainNoRows(read *reading.Result) error {
-	join := func(list []string) string { return view.OneLine(strings.Join(list, ", ")) }
+	join := func(list []string) string { return prose.OneLine(strings.Join(list, ", ")) }
 	addresses := reading.Addresses(read)
 	switch {
 	case len(read.Attached) > 0:
@@ -156,7 +156,7 @@ func ReadCertainObservations(given []string, c reading.Context) (*reading.Result
 	case err != nil:
 	case read.Unassigned != nil:
 		q := read.Unassigned
-		err = fault.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", view.OneLine(q.String()))
+		err = fault.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", prose.OneLine(q.String()))
 	case read.FirstOpen() != nil:
 		err = PasteFailure(read.FirstOpen().Open)
 	default:

@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // This file turns answers into the requests of an inquiry, the outcomes of a reply and the
@@ -216,7 +216,7 @@ func (f *Form) withAnswersFromOutcomes(a Answers) Answers {
 	if a.Text(schema.Text) != "" || a.Text(schema.WholeBody) != "" {
 		return a
 	}
-	text := view.OutcomesAsText(b, m.Outcomes, m.Confirms)
+	text := history.OutcomesAsText(b, m.Outcomes, m.Confirms)
 	if working {
 		// The header has the codes. A phrase alone is shown in the reader's language.
 		b = codebook.Open(codebook.English)

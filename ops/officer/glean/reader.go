@@ -109,7 +109,7 @@ func (r *reader) readLine(line string) {
 		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII }) {
 			plain = spelling.Plain(line)
 		}
-		r.visit(defang.Undo(plain))
+		r.visit(defang.Refang(plain))
 
 		unescaped := unescape(line)
 		if unescaped == line {

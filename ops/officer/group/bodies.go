@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
 )
 
 // FetchCase returns the accepted statements of a case in the order of the log. Within the limits
@@ -38,7 +37,7 @@ func (s *Connection) FetchCase(ctx context.Context, id hotline.CaseID, self hotl
 
 // ExpectCase asks for the list of a case together with its newest statements.
 func (s *Connection) ExpectCase(ctx context.Context, id hotline.CaseID) {
-	s.Client.Expect(ctx, needs.WholeCase(id))
+	s.Client.Expect(ctx, needs.WholeCaseRequest(id))
 }
 
 // ListCase returns the statements of a case, rejected ones too, the newest first.
@@ -109,7 +108,7 @@ func (s *Connection) OpenEntries(ctx context.Context, entries []*history.Entry) 
 			} else if err != nil {
 				return err
 			}
-			if body, err := view.OpenBody(e.Statement, e.Record.Body, e.Record.Blind); err != nil {
+			if body, err := history.OpenBody(e.Statement, e.Record.Body, e.Record.Blind); err != nil {
 				e.Record.Unreadable = err.Error()
 			} else {
 				e.Body = body

@@ -16,13 +16,16 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // Connection sends requests to our group and checks the form of the replies. The client under it
@@ -107,7 +110,7 @@ func (s *Connection) UploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 		}
 		if r.Keep.Held > held {
 			tries = 0
-		} else if tries++; tries == uploadTries || !sleep.For(ctx, hotline.DeskRetry) {
+		} else if tries++; tries == uploadTries || !sleep.Sleep(ctx, hotline.DeskRetry) {
 			return fault.Say(hotline.CodeBusy, "hotline status shows the nodes", "file-refused")
 		}
 		held = min(r.Keep.Held, f.Size)
@@ -156,7 +159,7 @@ func (s *Connection) downloadPieces(ctx context.Context, dst *os.File, f *hotlin
 		}
 		if len(r.Piece.Bytes) == 0 {
 			return false, fault.Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
-				"held", view.Bytes(held), "size", view.Bytes(f.Size))
+				"held", prose.Bytes(held), "size", prose.Bytes(f.Size))
 		}
 		h.Write(r.Piece.Bytes)
 		if _, err := dst.Write(r.Piece.Bytes); err != nil {
@@ -249,7 +252,7 @@ func (s *Connection) ScanLog(ctx context.Context, r desk.InboxRequest,
 // Find fetches a statement by its id or a unique prefix of it, and checks that the node sent that
 // statement. If an assessment arrived only inside an automatic alert, its id finds the alert.
 func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotline.Statement, error) {
-	if err := needs.CheckID(id); err != nil {
+	if err := form.CheckID(id); err != nil {
 		return nil, nil, err
 	}
 	v, err := SendRequest(ctx, s, &desk.Request{Show: &desk.ShowRequest{ID: id}},
@@ -261,7 +264,7 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 	if err != nil {
 		return nil, nil, fault.BadAnswer("%w", err)
 	}
-	if !view.HasID(st, id) || st.ID != v.Item.ID {
+	if !history.HasID(st, id) || st.ID != v.Item.ID {
 		return nil, nil, fault.BadAnswer("asked for %s, got %s", id, st.ID)
 	}
 	return v, st, nil
@@ -332,7 +335,7 @@ func (s *Connection) FetchGroupDocuments(ctx context.Context) (list [][]byte, er
 // FetchDocuments is StreamDocuments into a list.
 func (s *Connection) FetchDocuments(ctx context.Context, req *desk.DocumentsRequest) (list [][]byte, err error) {
 	err = s.StreamDocuments(ctx, req, func(raw []byte) error {
-		if len(list) == ceremony.MaxDocumentFiles {
+		if len(list) == chain.MaxFiles {
 			return fault.BadAnswer("too many documents")
 		}
 		list = append(list, raw)
@@ -422,7 +425,7 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 			lost(err)
 			s.findMovedNodes(err)
 		}
-		sleep.For(ctx, pause)
+		sleep.Sleep(ctx, pause)
 	}
 }
 
@@ -457,7 +460,7 @@ func (f *Filter) matches(it *desk.InboxItem) bool {
 // newest first.
 func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
-	r := *needs.ListOf(limit)
+	r := *needs.ListRequest(limit)
 	r.Before, r.Kinds, r.Since = before, f.Kinds, f.Since
 	r.NoLineTests = f.Kinds == nil && !f.LineTests
 	err := s.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {

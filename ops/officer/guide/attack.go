@@ -34,9 +34,9 @@ type Attack struct {
 	// OnUs and ByUs are set if by their addresses the rows show only attacks on us, or only
 	// attacks from our networks.
 	OnUs, ByUs  bool
-	Doubt       *ends.Doubt // nil if there is nothing to ask or to offer
-	Named       []string    // the ends about which the officer has decided
-	ListsUnread bool        // our group did not give the other parties' lists of networks
+	Doubt       *ends.EndsDoubt // nil if there is nothing to ask or to offer
+	Named       []string        // the ends about which the officer has decided
+	ListsUnread bool            // our group did not give the other parties' lists of networks
 	// Status is ACTUAL unless the text says that it is an exercise or a test.
 	Status hotline.Status
 	// Announced holds the advance notices that match the rows, while no act is chosen. Act ignores
@@ -74,7 +74,7 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 	read, as, unsure := s.readForAct(k, answers)
 	rows := read.Traffic().Rows
 	if h != nil {
-		rows = append(rows, ends.RowsOf(h)...)
+		rows = append(rows, ends.RowsOfHit(h)...)
 	}
 	a := AttackIn(&s.Profile, s.From.Owners, rows, h)
 	said, _ := form.ParseEnds(answers) // the form refuses a bad address
@@ -127,7 +127,7 @@ func AttackIn(p *profile.Profile, owners *history.Owners, rows []hotline.Traffic
 	a := &Attack{Rows: rows, self: p.Party(), suite: p.Convention().Suite, Hit: h}
 	if owners == nil {
 		owners = new(history.Owners)
-		owners.AddList(a.self, profile.OurNetworks(p))
+		owners.AddList(a.self, p.OurNetworks())
 	}
 	owners = owners.Unsettled()
 	settleBySensor(owners, a.self, h)
@@ -247,7 +247,7 @@ func (a *Attack) Addressees(act hotline.Kind) []hotline.Party {
 
 // carried lists the answers that mean the same in the forms of all three acts.
 var carried = append([]string{schema.Observation, schema.Indicator, schema.Incident, schema.Severity, schema.Title,
-	schema.Ticket, schema.Status, schema.Precedence, schema.TLP}, ends.Fields...)
+	schema.Ticket, schema.Status, schema.Precedence, schema.TLP}, ends.EndFields...)
 
 // Begin returns the first answers of the form for an act, from those that the officer has given so
 // far. keepsHit is false if that form cannot be about a hit, whose rows are then among the answers.

@@ -18,10 +18,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -35,7 +33,7 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	if st := g.Subject; st != nil && g.About == "" {
 		a[schema.Re], a[schema.Status] = []string{st.ID.String()}, []string{st.Header.Status.String()}
 		readers := append([]hotline.Party{st.Header.From}, st.Header.To...)
-		a[schema.To] = hotline.Strings(profile.Reachable(&s.Profile, g.Kind, st.Header.Status, readers...))
+		a[schema.To] = hotline.Strings(s.Reachable(g.Kind, st.Header.Status, readers...))
 		switch g.Kind {
 		case hotline.KindText:
 			a[schema.To] = a[schema.To][:min(len(a[schema.To]), 1)]
@@ -44,7 +42,7 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		}
 	}
 	a[schema.To] = append(a[schema.To], hotline.Strings(m.To)...)
-	if f := view.FactsOf(subject); f != nil {
+	if f := history.FactsOf(subject); f != nil {
 		maps.Copy(a, form.AnswersFromFacts(f))
 	}
 	if form.IsFollowUp(g.Kind) {
@@ -57,12 +55,12 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	if earlier, ok := g.Body.(*hotline.Admission); ok && g.Kind == hotline.KindAdmission && g.Subject.Header.From == s.Party() {
 		question, _ := prose.QuestionIn(earlier)
 		a[schema.Adviser], a[schema.Text] = []string{string(earlier.Adviser)}, []string{question}
-		a[schema.Withhold] = admissions.Withheld(s.From.Case.File, s.Party(), earlier.Adviser)
+		a[schema.Withhold] = admissions.WithheldFromAdviser(s.From.Case.File, s.Party(), earlier.Adviser)
 		setUnlessEmpty(a, schema.Language, earlier.Language)
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		AddHitDefaults(a, d.Hit)
-		wrong := draft.TakenBack(s.From.Case)
+		wrong := draft.ValuesTakenBack(s.From.Case)
 		a[schema.Indicator], a[schema.Network] = wrong.Without(a[schema.Indicator]), wrong.Without(a[schema.Network])
 		addClassificationDefaults(a, d.Hit)
 	}
@@ -180,7 +178,7 @@ func AddHitDefaults(a form.Answers, h *hotline.Hit) {
 	if h.Direction != hotline.HitOutbound {
 		return
 	}
-	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(ends.Origins(h))
+	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(ends.OriginsOfHit(h))
 	setUnlessEmpty(a, schema.Note, compose.TruncatedAddressListNote(h, ""))
 }
 
@@ -198,14 +196,14 @@ func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a[schema.To] = []string{string(from[0])}
 	}
-	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(ends.Origins(h))
+	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(ends.OriginsOfHit(h))
 	b := form.CodebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
 		traffic += " " + b.Say("hit-port", "port", strconv.Itoa(int(h.Port)))
 	}
-	question := b.Text("write.seen-question", "first", view.Clock(hotline.Time(h.First)), "last",
-		view.Clock(hotline.Time(h.Last)),
+	question := b.Text("write.seen-question", "first", prose.Clock(hotline.Time(h.First)), "last",
+		prose.Clock(hotline.Time(h.Last)),
 		"count", strconv.FormatUint(h.Count, 10), "sources", strconv.FormatUint(uint64(h.FromTotal), 10),
 		"traffic", traffic)
 	a[schema.Question], a[schema.Language] = []string{codebook.WithoutIsolates(question)}, []string{string(b.Language())}
@@ -234,7 +232,7 @@ func (s *Asker) onwardInquiryDefaults(language string) form.Answers {
 
 // passBackDefaults returns the answers of a reply that passes a further party's result back, as the
 // command of that step has them.
-func passBackDefaults(r *view.ReplyState) form.Answers {
+func passBackDefaults(r *history.ReplyState) form.Answers {
 	a := form.Answers{schema.Disposition: {"final"}}
 	if !r.Final {
 		a[schema.Disposition] = []string{"interim"}
@@ -247,7 +245,7 @@ func passBackDefaults(r *view.ReplyState) form.Answers {
 		}
 		switch {
 		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
-			a[schema.PreservedUntil] = []string{view.Clock(r.Preserved)}
+			a[schema.PreservedUntil] = []string{prose.Clock(r.Preserved)}
 		case o.Result == hotline.ResultLeadsOn:
 			a[schema.LeadsTo] = []string{string(r.LeadsTo)}
 		case o.Result == hotline.ResultRefused:

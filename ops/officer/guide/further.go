@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // FactsForFurther returns the answers that tell a further party what our newest warning in a case
@@ -47,7 +46,7 @@ func FactsForFurther(c *history.Case, owners *history.Owners, to hotline.Party) 
 // itself a correction, which it is not for a further party. So its words come from the alert that
 // it replaces, with the wrong values marked, and only if the restatement still says the same.
 func officersWords(c *history.Case, alert *history.Entry) string {
-	var wrong plan.Values
+	var wrong plan.TypedValues
 	restated := map[hotline.ID]bool{}
 	for _, correction := range c.File.Corrections() {
 		values, _ := correction.Wrong() // without them, the comparison below fails
@@ -56,7 +55,7 @@ func officersWords(c *history.Case, alert *history.Entry) string {
 			restated[x.ID] = true
 		}
 	}
-	text := strings.TrimSpace(view.TextOf(alert.Body))
+	text := strings.TrimSpace(history.TextOf(alert.Body))
 	if !restated[alert.ID] {
 		return text
 	}
@@ -65,7 +64,7 @@ func officersWords(c *history.Case, alert *history.Entry) string {
 		if !isReplaced || restated[e.ID] || !seq.Covers(e.To, alert.To) {
 			continue
 		}
-		words := wrong.Mark(strings.TrimSpace(view.TextOf(e.Body)), hotline.MaxText)
+		words := wrong.Mark(strings.TrimSpace(history.TextOf(e.Body)), hotline.MaxText)
 		if strings.Contains(text, words) {
 			return words
 		}

@@ -18,10 +18,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Question is a field of a form with all that an officer needs to answer it.
@@ -122,7 +120,7 @@ func (s *Asker) fitQuestionsToMember(g *Guide, answers form.Answers) {
 	for i := range g.Questions {
 		switch q := &g.Questions[i]; {
 		case q.Name == schema.To && g.To == form.Assessed && len(g.Message.To) > 0:
-			if len(profile.Reachable(&s.Profile, g.Kind, g.status, g.Message.To...)) == 0 { // they have left
+			if len(s.Reachable(g.Kind, g.status, g.Message.To...)) == 0 { // they have left
 				q.Usual, q.Must = nil, true
 			}
 		case g.Message.Case != nil:
@@ -130,7 +128,7 @@ func (s *Asker) fitQuestionsToMember(g *Guide, answers form.Answers) {
 			// There is no default, so that nobody sends as an exercise what they take for real.
 			q.Choices = slices.DeleteFunc(q.Choices, func(c form.Choice) bool { return c.Answer == hotline.Actual.String() })
 			q.Usual, q.Must = nil, true
-		case q.Name == schema.Case && profile.NeedsInvitation(&s.Profile, g.Kind):
+		case q.Name == schema.Case && s.NeedsInvitation(g.Kind):
 			q.Must = answers.Text(schema.Re) == ""
 		}
 	}
@@ -157,7 +155,7 @@ func (s *Asker) ReadRows(k hotline.Kind, a form.Answers) (*reading.Result, error
 func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answers) {
 	usual := s.defaultAnswers(g, subject, answers)
 	inherited := form.Answers{}
-	if facts := view.FactsOf(subject); facts != nil {
+	if facts := history.FactsOf(subject); facts != nil {
 		inherited = form.AnswersFromFacts(facts)
 	}
 	inherited[schema.To] = hotline.Strings(g.Message.To)
@@ -182,7 +180,7 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 		if schema.ByFlag(field.Name).Suite > s.Convention().Suite {
 			continue
 		}
-		if slices.Contains(ends.Fields, field.Name) && answers.Text(field.Name) == "" && !s.hasRowsToTurn(g.Kind, answers) {
+		if slices.Contains(ends.EndFields, field.Name) && answers.Text(field.Name) == "" && !s.hasRowsToTurn(g.Kind, answers) {
 			continue
 		}
 		q := Question{Field: field, Label: questionLabel(g.Kind, field.Name), Usual: usual[field.Name]}
@@ -227,7 +225,7 @@ func (s *Asker) listsSourceOfHit(g *Guide, p hotline.Party) bool {
 	if h == nil || owners == nil || g.Kind != hotline.KindInquiry {
 		return false
 	}
-	return slices.ContainsFunc(ends.Origins(h), func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), p) })
+	return slices.ContainsFunc(ends.OriginsOfHit(h), func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), p) })
 }
 
 // mayMeanAnother reports whether something speaks against the only party that can be addressed: a
@@ -236,13 +234,13 @@ func (s *Asker) listsSourceOfHit(g *Guide, p hotline.Party) bool {
 func (s *Asker) mayMeanAnother(g *Guide, only hotline.Party) bool {
 	h, owners := g.Message.Hit, s.From.Owners
 	if h == nil || g.Kind != hotline.KindInquiry {
-		return g.request != nil || profile.HasAnyLeft(&s.Profile)
+		return g.request != nil || s.HasAnyLeft()
 	}
 	if owners == nil {
 		return false
 	}
-	return profile.HasAnyLeft(&s.Profile) && owners.HasList(only) ||
-		owners.BelongElsewhere([]hotline.Party{only}, seq.Map(ends.Origins(h), history.Addr)...)
+	return s.HasAnyLeft() && owners.HasList(only) ||
+		owners.BelongElsewhere([]hotline.Party{only}, seq.Map(ends.OriginsOfHit(h), history.Addr)...)
 }
 
 // hasRowsToTurn reports whether a statement of kind k has observations of our own that are new to
@@ -315,7 +313,7 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
 		}
 	case schema.Releaser:
-		q.Choices = profile.ReleaserChoices(&s.Profile, g.Kind.Rules())
+		q.Choices = s.ReleaserChoices(g.Kind.Rules())
 	case schema.Reason:
 		q.Choices = codeChoices("reason", form.ReasonChoices(g.Kind))
 	case schema.Disposition:
@@ -343,7 +341,7 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 	case schema.StillSeen:
 		q.Choices = s.replacedChoices(answers)
 	case schema.Adviser:
-		q.Choices = profile.AdviserChoices(&s.Profile)
+		q.Choices = s.AdviserChoices()
 	case schema.Withhold:
 		if q.Usual == nil {
 			q.Usual = form.WithholdWords[:1]
@@ -364,7 +362,7 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 
 // setAddresseeChoices offers the parties that the statement may go to.
 func (s *Asker) setAddresseeChoices(g *Guide, q *Question, answers form.Answers) {
-	q.Choices = profile.AddresseeChoices(&s.Profile, g.Kind, g.status)
+	q.Choices = s.AddresseeChoices(g.Kind, g.status)
 	if q.Name == schema.Notify && s.From.Case != nil { // the ledger takes no party twice
 		q.Choices = slices.DeleteFunc(q.Choices, func(c form.Choice) bool {
 			return slices.Contains(s.From.Case.Notified(), hotline.Party(c.Answer))
@@ -495,7 +493,7 @@ func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers fo
 	case prompt.Name == schema.Onward:
 		applies = g.onward != nil
 	case prompt.Name == schema.Traffic:
-		prompt.Choices, applies = codeChoices("confirmation", form.TrafficWords), profile.IsOwnInquiry(&s.Profile, g.Subject)
+		prompt.Choices, applies = codeChoices("confirmation", form.TrafficWords), s.IsOwnInquiry(g.Subject)
 	case prompt.Name == schema.Outcome:
 		applies = false
 	case forOne:

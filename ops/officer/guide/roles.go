@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // KeepRoles returns the answers with the called ends as attackers that the case already blames,
@@ -88,8 +87,8 @@ func blamedIn(c *history.Case) (b ends.Blamed) {
 			continue
 		}
 		b.Values = append(b.Values, casefile.Listed(x.Body)...)
-		b.Rows = append(b.Rows, view.TrafficOf(x.Body).Rows...)
-		if facts := view.IncidentFactsOf(x.Body); facts != nil {
+		b.Rows = append(b.Rows, history.TrafficOf(x.Body).Rows...)
+		if facts := history.IncidentFactsOf(x.Body); facts != nil {
 			b.Incidents = append(b.Incidents, form.AnswersFromFacts(facts).Text(schema.Incident))
 		}
 	}

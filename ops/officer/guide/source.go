@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Source holds what a warning is about, and which of its steps are already in the log.
@@ -45,7 +44,7 @@ type WarningStep struct {
 }
 
 // FindProgress works out which steps are done, from the case and the drafts that wait.
-func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draft) error {
+func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []history.Draft) error {
 	c := src.From.Case
 	for _, e := range c.Ours(form.WarningKinds...) {
 		if e.Statement == nil {
@@ -56,7 +55,7 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 			src.addAlert(e.Body)
 		}
 		if e.Kind == hotline.KindAssessment {
-			src.newest, src.facts = &e.Statement.Header, view.FactsOf(e.Body)
+			src.newest, src.facts = &e.Statement.Header, history.FactsOf(e.Body)
 		}
 	}
 	if src.notified = c.Notified(); len(src.notified) == 0 && src.newest != nil && src.newest.Verdict == hotline.Notifiable {
@@ -79,7 +78,7 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draf
 
 func (src *Source) addAlert(b hotline.Body) {
 	src.values = append(src.values, history.Values(b)...)
-	if facts := view.FactsOf(b); facts != nil {
+	if facts := history.FactsOf(b); facts != nil {
 		src.told = append(src.told, facts)
 	}
 }
@@ -100,7 +99,7 @@ func (src *Source) factsAreSigned() (map[string]bool, error) {
 
 	isSigned := map[string]bool{}
 	plain := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	for name, values := range form.AnswersFromFacts(view.FactsOf(body)) {
+	for name, values := range form.AnswersFromFacts(history.FactsOf(body)) {
 		// An alert hides the addresses of other parties' victims, so such a text may differ.
 		addresses, networks := history.Mentions(&hotline.Note{Text: strings.Join(values, "\n")})
 		mayDiffer := name != schema.Network && len(addresses)+len(networks) > 0

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // An officer can add to an attack or correct it, however the attack began. But only a state that
@@ -43,7 +43,7 @@ func (s *Asker) unwarnedAddressees(f *form.Form) []hotline.Party {
 // readersOfChange returns who gets an addition or a correction. A value that several states were
 // told together is taken back from them all. For anything else the officer says which is meant.
 func (s *Asker) readersOfChange(asked []hotline.Party, given form.Answers) ([]hotline.Party, error) {
-	wrong := plan.Values(form.NonEmptyValues(given, schema.Wrong))
+	wrong := plan.TypedValues(form.NonEmptyValues(given, schema.Wrong))
 	if len(asked) == 1 || len(wrong) > 0 && plan.CorrectUnwarned(s.From.Case, asked, wrong).Retract != nil {
 		return asked, nil
 	}
@@ -122,7 +122,7 @@ func (s *Asker) isVictimOf(p hotline.Party) bool {
 func (s *Asker) correctable(to ...hotline.Party) *history.Told {
 	t := &history.Told{Traffic: history.SentToAll(s.From.Case, to)}
 	for _, e := range s.From.Case.Standing() {
-		if f := view.IncidentFactsOf(e.Body); f != nil && seq.Covers(e.To, to) {
+		if f := history.IncidentFactsOf(e.Body); f != nil && seq.Covers(e.To, to) {
 			_, texts := hotline.SplitTraffic(f.Indicators)
 			t.Facts.Indicators, t.Facts.Networks = seq.Union(t.Facts.Indicators, texts), seq.Union(t.Facts.Networks, f.Networks)
 		}
@@ -157,7 +157,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	a := maps.Clone(given)
 	maps.DeleteFunc(a, func(name string, _ []string) bool { return given.Text(name) == "" && len(given[name]) < 2 })
 	words := codebook.Key("write.adds-traffic")
-	if wrong := plan.Values(form.NonEmptyValues(a, schema.Wrong)); len(wrong) > 0 {
+	if wrong := plan.TypedValues(form.NonEmptyValues(a, schema.Wrong)); len(wrong) > 0 {
 		var err error
 		if about, usual, err = s.sayAnew(readers, wrong); err != nil {
 			return nil, nil, err
@@ -200,11 +200,11 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 
 // sayAnew returns the first statement that a correction replaces, and the answers that say all of
 // them anew without the wrong values. Compose adds the rows.
-func (s *Asker) sayAnew(readers []hotline.Party, wrong plan.Values) (*history.Entry, form.Answers, error) {
+func (s *Asker) sayAnew(readers []hotline.Party, wrong plan.TypedValues) (*history.Entry, form.Answers, error) {
 	c := s.From.Case
 	for _, value := range wrong {
-		if plan.CorrectUnwarned(c, readers, plan.Values{value}).Retract == nil {
-			return nil, nil, fault.WithHint(fault.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
+		if plan.CorrectUnwarned(c, readers, plan.TypedValues{value}).Retract == nil {
+			return nil, nil, fault.WithHint(fault.SayWrong(schema.Wrong, "not-listed", "text", prose.OneLine(value)),
 				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract ID takes back a whole statement")
 		}
 	}
@@ -223,7 +223,7 @@ func (s *Asker) sayAnew(readers []hotline.Party, wrong plan.Values) (*history.En
 	var questions []string
 	for _, old := range slices.DeleteFunc(retracted, func(e *history.Entry) bool { return e.Kind != first.Kind }) {
 		urgency = min(urgency, old.Precedence)
-		if told := view.IncidentFactsOf(old.Body); told != nil {
+		if told := history.IncidentFactsOf(old.Body); told != nil {
 			facts := *told
 			facts.Indicators, facts.Networks = rest.Indicators, rest.Networks
 			for name, values := range form.AnswersFromFacts(&wrong.TakeBack(history.Told{Facts: facts}).Facts) {
@@ -297,7 +297,7 @@ func (s *Asker) requestDefaults(language string) form.Answers {
 	a := form.Answers{schema.Question: {codebook.WithoutIsolates(b.Text("write.stop-question"))},
 		schema.Language: {string(b.Language())}}
 	for _, x := range s.From.Copied() {
-		facts := cmp.Or(view.IncidentFactsOf(x.Body), new(hotline.Facts))
+		facts := cmp.Or(history.IncidentFactsOf(x.Body), new(hotline.Facts))
 		values := seq.Map(facts.Typed, func(x hotline.Indicator) string { return x.Value })
 		a[schema.Network] = seq.Union(a[schema.Network], facts.Networks)
 		if s.From.LostBy != "" {
@@ -321,7 +321,7 @@ func (s *Asker) requestDefaults(language string) form.Answers {
 		codes := form.AnswersFromFacts(&report.Facts)
 		a[schema.Incident], a[schema.Severity] = codes[schema.Incident], codes[schema.Severity]
 	}
-	origins := AttackIn(&s.Profile, s.From.Owners, view.TrafficOf(report).Rows, nil).Addressees(hotline.KindInquiry)
+	origins := AttackIn(&s.Profile, s.From.Owners, history.TrafficOf(report).Rows, nil).Addressees(hotline.KindInquiry)
 	if len(origins) == 0 {
 		origins = s.FilterAddressable(seq.Without(report.Concerned, s.Party(), e.From))
 	}

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -307,7 +306,7 @@ func (p *Planner) chooseAddressees() error {
 	}
 	q := Question{Field: form.Field{Name: schema.To, Many: true, Commas: true}, Label: "write.warn-ask-to",
 		Usual:   hotline.Strings(history.SortedParties(slices.Concat(proposed, src.notified))),
-		Choices: profile.AddresseeChoices(&p.Profile, m.Kind, p.statusSoFar(m, p.Given))}
+		Choices: p.AddresseeChoices(m.Kind, p.statusSoFar(m, p.Given))}
 	if len(q.Choices) == 1 && len(q.Usual) == 0 && p.mayGuess(hotline.Party(q.Choices[0].Answer)) {
 		q.Usual, q.Guessed = []string{q.Choices[0].Answer}, true
 	} else if len(q.Choices) > 2 {
@@ -339,7 +338,7 @@ func (p *Planner) chooseAddressees() error {
 // mayGuess reports whether to propose the only other state, although no address shows that it is the
 // victim. The victim may also be a state that has left, or one of another convention.
 func (p *Planner) mayGuess(only hotline.Party) bool {
-	return p.Attended && !profile.HasAnyLeft(&p.Profile) && !p.isRuledOut(only, history.Targets(p.Hit, p.Traffic.Rows)...)
+	return p.Attended && !p.HasAnyLeft() && !p.isRuledOut(only, history.Targets(p.Hit, p.Traffic.Rows)...)
 }
 
 // isRuledOut reports whether targets are not to be proposed as those of a party, because states of
@@ -351,9 +350,9 @@ func (p *Planner) isRuledOut(party hotline.Party, targets ...netip.Addr) bool {
 // proposeParties returns the parties that list a target as theirs, and the party whose inquiry the
 // case adopts.
 func (p *Planner) proposeParties() (list []hotline.Party, err error) {
-	if p.Hit, p.Traffic = p.From.Case.Hit, draft.Observed(p.From.Case); !p.detected() {
+	if p.Hit, p.Traffic = p.From.Case.Hit, draft.ObservedRows(p.From.Case); !p.detected() {
 		if read, err := p.ReadRows(hotline.KindDetection, p.Given); err == nil && read.FirstOpen() == nil {
-			p.Traffic = plan.Merge(read.Traffic(), p.Traffic) // another answer was refused
+			p.Traffic = plan.MergeSamples(read.Traffic(), p.Traffic) // another answer was refused
 		}
 	}
 	if p.Hit != nil && p.Hit.Source == sensor.SourceInquiry {

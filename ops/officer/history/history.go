@@ -27,7 +27,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/sources"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Entry is an accepted statement of a case.
@@ -132,7 +131,7 @@ func (c *Case) Ours(kinds ...hotline.Kind) (list []*Entry) {
 // ListsOf returns our standing lists of sources that complete the sample in a statement.
 func (c *Case) ListsOf(id hotline.ID) []*Entry {
 	return slices.DeleteFunc(c.Ours(hotline.KindEvidence), func(e *Entry) bool {
-		return e.Statement == nil || !sources.IsList(&e.Statement.Header, e.Body) || *e.Re != id
+		return e.Statement == nil || !sources.IsSourceList(&e.Statement.Header, e.Body) || *e.Re != id
 	})
 }
 
@@ -162,7 +161,7 @@ func (e *Entry) describe() casefile.Statement {
 		return Describe(&e.InboxItem)
 	}
 	x := casefile.Of(e.Statement, e.Time, e.Body)
-	if b, ok := e.Body.(*view.CarriedBody); ok {
+	if b, ok := e.Body.(*CarriedBody); ok {
 		x.Body = &hotline.Assessment{Facts: b.Facts, Note: b.Note, Traffic: b.Traffic}
 	}
 	x.ID, x.Index, x.TLP = e.ID, e.Index, e.Statement.Label()

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/glean"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Material is all that was fetched for one form. A part that the form does not need is zero.
@@ -34,7 +33,7 @@ type Material struct {
 
 	LeadsTo  hotline.Party    // where we have said that its trail leads
 	Further  []*casefile.File // the cases in which we have forwarded requests of Earlier
-	PassBack *view.ReplyState // a further party's result, for the party that asked us
+	PassBack *ReplyState      // a further party's result, for the party that asked us
 
 	// OwnersErr says why Owners is nil. It stops only a statement whose rows depend on them.
 	Owners    *Owners
@@ -113,7 +112,7 @@ type Circumstances struct {
 	Unanswered bool            // our group did not give one of these two
 	Owners     *Owners         // for an alert in a case with targets
 	Down       []hotline.Party // for an urgent statement: the parties whose lines are down
-	Drafts     []view.Draft
+	Drafts     []Draft
 	Reported   []*Entry  // for a report of an event: our recent ones of its kind
 	Quotable   []Quoted  // for a handover: the recent strict statements of all parties
 	Announced  Announced // for a statement that calls some traffic an attack

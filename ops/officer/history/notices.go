@@ -4,13 +4,9 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strconv"
-	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Announced holds the advance notices in whose networks and windows some traffic lies. A notice may
@@ -77,61 +73,10 @@ func (n Notice) doubts() (count int) {
 	return count
 }
 
-// Remark is what an officer is told of advance notices.
-type Remark struct {
-	Text   string
-	Notice hotline.ID // zero unless it is about a single one
-}
-
-// maxNotices limits the notices that get a remark of their own.
-const maxNotices = 3
-
-// Remarks words the notices for a screen with a label. It quotes nothing of a stricter notice: any
-// party could otherwise keep a review from the telephones of our releasers.
-func (a *Announced) Remarks(f *view.Formatter, label hotline.TLP) (list []Remark) {
-	notices := inTurns(a.Notices)
-	for _, n := range notices[:min(len(notices), maxNotices)] {
-		list = append(list, Remark{n.describe(f, label, a.IsSample), n.ID})
-	}
-	if rest := notices[len(list):]; len(rest) > 0 {
-		authors := SortedParties(seq.Map(rest, func(n Notice) hotline.Party { return n.From }))
-		list = append(list, Remark{Text: f.Text("write.notice-further", "count", strconv.Itoa(len(rest)),
-			"parties", f.List(hotline.Strings(authors)))})
-	}
-	if a.Older != nil {
-		list = append(list, Remark{Text: f.Text("write.notice-older", "parties", f.List(hotline.Strings(a.Older)))})
-	}
-	if a.Unread {
-		list = append(list, Remark{Text: f.Text("write.notice-unread")})
-	}
-	return list
-}
-
-// inTurns returns each author's most credible notice, then each author's second, and so on. One
+// InTurns returns each author's most credible notice, then each author's second, and so on. One
 // author's notices then push out nobody else's.
-func inTurns(notices []Notice) []Notice {
-	notices = slices.Clone(notices)
+func (a *Announced) InTurns() []Notice {
+	notices := slices.Clone(a.Notices)
 	slices.SortStableFunc(notices, func(a, b Notice) int { return cmp.Or(a.doubts()-b.doubts(), b.Matching-a.Matching) })
 	return seq.InTurns(notices, func(n Notice) hotline.Party { return n.From })
-}
-
-func (n Notice) describe(f *view.Formatter, label hotline.TLP, isSample bool) string {
-	b, own := n.Body.(*hotline.AdvanceNotice), cmp.Or(n.Label(), hotline.TLPAmber)
-	slots := []string{"party", string(n.From), "time", view.Clock(n.Time), "tlp", own.String(),
-		"activity", f.Fact("activity", int(b.Activity)), "from", view.Clock(b.From), "until", view.Clock(b.Until),
-		"count", strconv.Itoa(n.Matching), "total", strconv.Itoa(n.Sources)}
-	keys := []codebook.Key{"write.notice-matches"}
-	if own < label {
-		keys[0] = "write.notice-stricter"
-	} else if isSample {
-		keys = append(keys, "write.notice-sample")
-	}
-	if n.IsLate {
-		keys = append(keys, "write.notice-late")
-	}
-	if n.IsForeign {
-		keys = append(keys, "write.notice-foreign")
-	}
-	keys = append(keys, "write.notice-no-proof")
-	return strings.Join(seq.Map(keys, func(k codebook.Key) string { return f.Text(k, slots...) }), " ")
 }

@@ -7,11 +7,10 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
-// Draft is a report of ours that waits for its release.
-type Draft struct {
+// UnreleasedReport is a report of ours that waits for its release.
+type UnreleasedReport struct {
 	Kind    hotline.Kind
 	To      []hotline.Party
 	Body    hotline.Body
@@ -23,7 +22,7 @@ type Draft struct {
 // Outdates returns a statement that we have sent the addressees of a draft since it was written,
 // and that its list would undo: a report with another list, or the retraction of one of its values.
 // It returns nil if there is none. Only a retraction outdates an alert, and nothing a first alert.
-func (c *Case) Outdates(d Draft) *Entry {
+func (c *Case) Outdates(d UnreleasedReport) *Entry {
 	if !c.MayOutdate(d.Kind, d.To) {
 		return nil
 	}
@@ -62,8 +61,8 @@ type reportList struct {
 }
 
 func listOf(b hotline.Body) reportList {
-	l := reportList{rows: view.TrafficOf(b).Rows}
-	if f := view.FactsOf(b); f != nil {
+	l := reportList{rows: TrafficOf(b).Rows}
+	if f := FactsOf(b); f != nil {
 		l.values, l.hasFacts = slices.DeleteFunc(slices.Concat(f.Indicators, f.Networks), values.IsUndatedNote), true
 		for _, x := range f.Typed {
 			l.values = append(l.values, x.Value)

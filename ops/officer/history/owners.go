@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/glean"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -123,7 +122,7 @@ func (o Own) Add(more Own) Own {
 func (c *Case) Assessed(readers []hotline.Party) (o Own) {
 	for _, e := range c.Assessments() {
 		if seq.Covers(e.Statement.Header.Notify, readers) {
-			o = o.Add(Own{Words: slices.Concat(Words(e.Body), schema.Labels(view.FactsOf(e.Body))), Rows: hotline.TrafficOf(e.Body).Rows})
+			o = o.Add(Own{Words: slices.Concat(Words(e.Body), schema.Labels(FactsOf(e.Body))), Rows: hotline.TrafficOf(e.Body).Rows})
 		}
 	}
 	return o
@@ -266,12 +265,12 @@ func (r Restricted) In(b hotline.Body) (list []Found) {
 	if len(r.Words)+len(r.Rows)+len(r.Codes) == 0 {
 		return nil
 	}
-	rows := view.TrafficOf(b).Rows
+	rows := TrafficOf(b).Rows
 	if a, ok := b.(*hotline.Admission); ok {
 		for _, e := range a.Excerpts {
 			_, body, _ := e.Open() // an excerpt that does not open is refused with its admission
-			rows = append(rows, view.TrafficOf(body).Rows...)
-			for _, code := range schema.Labels(cmp.Or(view.IncidentFactsOf(body), new(hotline.Facts))) {
+			rows = append(rows, TrafficOf(body).Rows...)
+			for _, code := range schema.Labels(cmp.Or(IncidentFactsOf(body), new(hotline.Facts))) {
 				if name, _, _ := strings.Cut(code, ":"); r.Codes[code].Party != "" {
 					list = append(list, Found{Source: r.Codes[code], Field: name})
 				}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/glean"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -192,7 +191,7 @@ func (all provenances) addStatement(q Quoted) {
 	}
 	if q.From != all.self {
 		label = cmp.Or(label, hotline.TLPAmber) // early suites have statements without a label
-		for _, row := range view.TrafficOf(q.Body).Rows {
+		for _, row := range TrafficOf(q.Body).Rows {
 			all.theirRows[keyOf(row)] = true
 		}
 	}

@@ -9,20 +9,19 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/view"
 )
 
 // ReportOf returns the report of a statement, as if it were not retracted.
 func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
-	text := view.TextOf(body)
+	text := TextOf(body)
 	q, asks := body.(*hotline.Inquiry)
 	if asks {
 		text = strings.Join(q.Questions, "\n\n")
 	}
-	r := indicators.Of(st, cmp.Or(view.IncidentFactsOf(body), new(hotline.Facts)), text, view.LanguageOf(body))
-	r.TLP, r.Traffic, r.PassOn = st.Label(), view.TrafficOf(body), asks && q.PassOn
+	r := indicators.Of(st, cmp.Or(IncidentFactsOf(body), new(hotline.Facts)), text, LanguageOf(body))
+	r.TLP, r.Traffic, r.PassOn = st.Label(), TrafficOf(body), asks && q.PassOn
 	r.Confirms = cmp.Or(st.Header.Confirms, casefile.PhraseIn(st.Header.Kind, body))
-	if view.FactsOf(body) != nil {
+	if FactsOf(body) != nil {
 		r.Labels = append(r.Labels, schema.Labels(body)...) // codes beside the facts
 	}
 	return r
@@ -45,7 +44,7 @@ func (c *Case) sentReports() (list []report) {
 		if by := c.File.Withdrawal(c.File.Find(e.ID)); by != nil {
 			r.Retracted = by.Signed().Std()
 		}
-		if view.IncidentFactsOf(e.Body) != nil || len(r.Traffic.Rows) > 0 || casefile.IsReport(e.Kind) {
+		if IncidentFactsOf(e.Body) != nil || len(r.Traffic.Rows) > 0 || casefile.IsReport(e.Kind) {
 			list = append(list, report{*r, e})
 		}
 	}

@@ -7,12 +7,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Progress returns how far each party that we asked has answered an inquiry's requests. For a
 // received inquiry it returns only our own progress.
-func (c *Case) Progress(inquiry *hotline.Statement) (list []view.ReplyState) {
+func (c *Case) Progress(inquiry *hotline.Statement) (list []ReplyState) {
 	f := c.File
 	if x := f.Find(inquiry.ID); x == nil || x.Issued == 0 { // it was rejected, or not fetched
 		all := []casefile.Statement{casefile.Of(inquiry, 0, nil)}
@@ -24,8 +23,8 @@ func (c *Case) Progress(inquiry *hotline.Statement) (list []view.ReplyState) {
 	return seq.Map(f.RequestsOf(inquiry.ID, c.Self), progressOf)
 }
 
-func progressOf(q *casefile.Request) view.ReplyState {
-	x := view.ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic,
+func progressOf(q *casefile.Request) ReplyState {
+	x := ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic,
 		LeadsTo: q.Details(hotline.ResultLeadsOn).LeadsTo}
 	if q.Answer != nil {
 		x.Reply = &q.Answer.ID
@@ -46,7 +45,7 @@ func progressOf(q *casefile.Request) view.ReplyState {
 	}
 	for _, r := range q.Requests {
 		result, reply := q.Result(r)
-		x.Outcomes = append(x.Outcomes, view.Outcome{Request: r, Result: result})
+		x.Outcomes = append(x.Outcomes, Outcome{Request: r, Result: result})
 		if r == hotline.RequestPreserve && reply != nil {
 			x.Preserved = hotline.AsReply(reply.Body).Preserved
 		}
@@ -56,7 +55,7 @@ func progressOf(q *casefile.Request) view.ReplyState {
 
 // ProposedReply returns the outcomes for the reply that a step asks for: those that we have given
 // so far, or those to pass back.
-func ProposedReply(s *casefile.Step) *view.ReplyState {
+func ProposedReply(s *casefile.Step) *ReplyState {
 	if s.Do != casefile.PassBack {
 		return new(progressOf(s.Received))
 	}
@@ -65,7 +64,7 @@ func ProposedReply(s *casefile.Step) *view.ReplyState {
 
 // ResultOfTrail returns the outcomes of a received request, given the answers to the requests that
 // pass it on. It returns nil if there are no such requests.
-func ResultOfTrail(received *casefile.Request, further []*casefile.Request) *view.ReplyState {
+func ResultOfTrail(received *casefile.Request, further []*casefile.Request) *ReplyState {
 	if len(further) == 0 {
 		return nil
 	}
@@ -89,11 +88,11 @@ func ResultOfTrail(received *casefile.Request, further []*casefile.Request) *vie
 // keepWhatWasDone adds what we have reported as done for an earlier version of a corrected request,
 // such as that the logs are kept. That the traffic was stopped is not carried over: the correction
 // may name other sources.
-func keepWhatWasDone(reply *view.ReplyState, received *casefile.Request) {
+func keepWhatWasDone(reply *ReplyState, received *casefile.Request) {
 	for _, version := range received.Versions() {
 		earlier := progressOf(version)
 		for n, o := range reply.Outcomes {
-			done := view.Outcome{Request: o.Request, Result: hotline.ResultDone}
+			done := Outcome{Request: o.Request, Result: hotline.ResultDone}
 			if o.Result != 0 || o.Request == hotline.RequestStop || !slices.Contains(earlier.Outcomes, done) {
 				continue
 			}
@@ -134,9 +133,9 @@ var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound
 //
 // The merged reply has the Party whose refusal it carries, or else that of theirs[0]. It is Final
 // once every further party has given its last reply.
-func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
-	merged := view.ReplyState{Party: theirs[0].Party}
-	merged.Final = !slices.ContainsFunc(theirs, func(x view.ReplyState) bool { return !x.Final })
+func PassBack(ours *ReplyState, theirs []ReplyState) ReplyState {
+	merged := ReplyState{Party: theirs[0].Party}
+	merged.Final = !slices.ContainsFunc(theirs, func(x ReplyState) bool { return !x.Final })
 	for _, o := range ours.Outcomes {
 		best, weight := ours, slices.Index(byWeight, o.Result)
 		if o.Result == hotline.ResultLeadsOn {
@@ -144,7 +143,7 @@ func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 		}
 		for i := range theirs {
 			x := &theirs[i]
-			n := slices.IndexFunc(x.Outcomes, func(their view.Outcome) bool { return their.Request == o.Request })
+			n := slices.IndexFunc(x.Outcomes, func(their Outcome) bool { return their.Request == o.Request })
 			if n < 0 {
 				continue
 			}

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/sources"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Assessments returns our NOTIFIABLE assessments that can be read, the newest first.
@@ -80,7 +79,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 			stricter = factsAfter(r.entry.Body, *stricter)
 		}
 		reports = append(reports, r.Report)
-		if facts := view.FactsOf(r.entry.Body); facts != nil {
+		if facts := FactsOf(r.entry.Body); facts != nil {
 			t = &Told{Facts: *facts, TLP: r.TLP, Traffic: cmp.Or(t, new(Told)).Traffic}
 		} else if p, ok := r.entry.Body.(*hotline.Progress); ok && t != nil && p.State != t.Facts.State {
 			t.Facts.State, t.TLP = p.State, hotline.StrictestTLP(t.TLP, r.TLP)
@@ -122,7 +121,7 @@ func factsAfter(report hotline.Body, before hotline.Facts) *hotline.Facts {
 	if p, ok := report.(*hotline.Progress); ok {
 		before.State = p.State
 	}
-	return cmp.Or(view.FactsOf(report), &before)
+	return cmp.Or(FactsOf(report), &before)
 }
 
 // ReportedBy returns the rows that a party has reported, and not taken back.
@@ -141,7 +140,7 @@ func (c *Case) ReportedBy(p hotline.Party) (t hotline.Traffic) {
 // has taken back.
 func SentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 	for _, e := range c.Standing() {
-		if sent := view.TrafficOf(e.Body); slices.Contains(e.To, p) {
+		if sent := TrafficOf(e.Body); slices.Contains(e.To, p) {
 			t.Rows, t.Omitted = seq.Union(t.Rows, sent.Rows), max(t.Omitted, sent.Omitted)
 		}
 	}
@@ -154,12 +153,12 @@ func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 	isFlood := false
 	var newest hotline.Time
 	for _, e := range c.Standing() {
-		sent := view.TrafficOf(e.Body)
+		sent := TrafficOf(e.Body)
 		if len(sent.Rows) == 0 || !slices.Contains(e.To, p) {
 			continue
 		}
 		saysWhatGoesOn := e.Kind == hotline.KindInquiry || c.File.Find(e.ID).Says() == hotline.TrafficContinues
-		seen := sources.LastSeen(c.File, c.File.Find(e.ID))
+		seen := sources.LastTraffic(c.File, c.File.Find(e.ID))
 		newest = max(newest, seen)
 		switch {
 		case sent.Omitted > 0 && seen < newest && c.isRound(e): // the correction of an earlier round
@@ -179,7 +178,7 @@ func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 // Rounds returns those of our statements that are rounds of a flood, the newest traffic last.
 func (c *Case) Rounds(all []*Entry) []*Entry {
 	rounds := slices.DeleteFunc(slices.Clone(all), func(e *Entry) bool { return !c.isRound(e) })
-	seen := func(e *Entry) hotline.Time { return sources.LastSeen(c.File, c.File.Find(e.ID)) }
+	seen := func(e *Entry) hotline.Time { return sources.LastTraffic(c.File, c.File.Find(e.ID)) }
 	slices.SortStableFunc(rounds, func(a, b *Entry) int { return cmp.Compare(seen(a), seen(b)) })
 	return rounds
 }

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/input/ipvalue"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/glean"
-	"example.org/hotline/ops/officer/view"
 )
 
 // visitTexts calls visit for every text of a body, with those of its excerpts. It walks all fields,
@@ -63,7 +62,7 @@ func Mentions(b hotline.Body) (addresses []netip.Addr, networks []netip.Prefix) 
 // Names reports whether an indicator or a network is the value that an officer has typed, or holds
 // the address that they have typed.
 func Names(text, typed string) bool {
-	addr, err := netip.ParseAddr(defang.Undo(typed))
+	addr, err := netip.ParseAddr(defang.Refang(typed))
 	if network, wrong := netip.ParsePrefix(text); err != nil || wrong == nil && !network.IsSingleIP() {
 		return text != "" && ipvalue.Plain(text) == ipvalue.Plain(typed)
 	}
@@ -87,7 +86,7 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 		for _, addr := range glean.Addresses(text) {
 			visit(addr.String(), true)
 		}
-		for line := range strings.Lines(strings.ToLower(defang.Undo(text))) {
+		for line := range strings.Lines(strings.ToLower(defang.Refang(text))) {
 			line = strings.TrimSpace(line)
 			length := utf8.RuneCountInString(line)
 			visit(line, length >= shortestSentence || item && length >= shortestItem)
@@ -128,7 +127,7 @@ func (c *Case) Undated() (u values.Undated) {
 
 // ReadUndated adds to u the rows of a body whose time it says was not observed. b may be nil.
 func ReadUndated(u *values.Undated, b hotline.Body) {
-	if rows := view.TrafficOf(b).Rows; len(rows) > 0 {
+	if rows := TrafficOf(b).Rows; len(rows) > 0 {
 		u.Read(rows, Texts(b))
 	}
 }

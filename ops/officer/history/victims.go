@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/input/networks"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -20,7 +19,7 @@ type Owners struct {
 	Unread []hotline.Party
 	Others []*OtherConvention
 
-	lists   networks.Table
+	lists   networks.Networks
 	listing []hotline.Party // the parties that have a list
 	// Addresses whose party an officer or the victim has named. They override the lists.
 	settled map[netip.Addr]hotline.Party
@@ -100,7 +99,7 @@ func Targets(h *hotline.Hit, rows []hotline.TrafficRow) (list []netip.Addr) {
 func (c *Case) Rows() []hotline.TrafficRow {
 	rows := slices.Clone(c.Traffic.Rows)
 	for _, e := range c.Entries {
-		rows = append(rows, view.TrafficOf(e.Body).Rows...)
+		rows = append(rows, TrafficOf(e.Body).Rows...)
 	}
 	return rows
 }
@@ -128,7 +127,7 @@ func (c *Case) Victims(o *Owners) []netip.Addr {
 		victims = append(victims, c.settleAsker(o, asker, &hotline.Inquiry{Indicators: h.Signatures})...)
 	}
 	for _, e := range c.Entries {
-		targets := Targets(nil, view.TrafficOf(e.Body).Rows)
+		targets := Targets(nil, TrafficOf(e.Body).Rows)
 		switch q, asks := e.Body.(*hotline.Inquiry); {
 		case e.Body == nil:
 		case e.From != c.Self && (asks || e.Statement.Header.Confirms != 0):

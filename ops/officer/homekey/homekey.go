@@ -16,38 +16,38 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// Purpose keeps the keys of different kinds of files apart. Stored files depend on these strings.
-type Purpose string
+// KeyPurpose keeps the keys of different kinds of files apart. Stored files depend on these strings.
+type KeyPurpose string
 
 // The purposes.
 const (
-	Forms     Purpose = "hotline/unsent-forms/1"
-	Floods    Purpose = "hotline/floods/1"
-	Submitted Purpose = "hotline/submitted/1"
+	ForForms     KeyPurpose = "hotline/unsent-forms/1"
+	ForFloods    KeyPurpose = "hotline/floods/1"
+	ForSubmitted KeyPurpose = "hotline/submitted/1"
 )
 
-// Key seals the files of one purpose.
-type Key [sha256.Size]byte
+// SealingKey seals the files of one purpose.
+type SealingKey [sha256.Size]byte
 
-// Source says whose keys are wanted, and whom to ask.
-type Source struct {
+// KeySource says whose keys are wanted, and whom to ask.
+type KeySource struct {
 	Client      *desk.Client
 	Directories []*hotline.SignedDirectory // of our party, the oldest first
 	Officer     string
 	Key         keys.Public // the one in use
 }
 
-// Fetch returns the key for new files. It returns nil if the node is too old, or the officer may
+// FetchKey returns the key for new files. It returns nil if the node is too old, or the officer may
 // not read all bodies.
-func Fetch(ctx context.Context, s Source, p Purpose) (*Key, error) {
+func FetchKey(ctx context.Context, s KeySource, p KeyPurpose) (*SealingKey, error) {
 	return fetch(ctx, s, p, nil)
 }
 
-// maxEarlier limits the requests of FetchEarlier.
+// maxEarlier limits the requests of FetchEarlierKeys.
 const maxEarlier = 4
 
-// FetchEarlier returns the keys of the files that the officer left before getting a new key.
-func FetchEarlier(ctx context.Context, s Source, p Purpose) (list []Key, _ error) {
+// FetchEarlierKeys returns the keys of the files that the officer left before getting a new key.
+func FetchEarlierKeys(ctx context.Context, s KeySource, p KeyPurpose) (list []SealingKey, _ error) {
 	former := FormerKeys(s)
 	for _, public := range former[:min(len(former), maxEarlier)] {
 		key, err := fetch(ctx, s, p, new(public.ID()))
@@ -61,7 +61,7 @@ func FetchEarlier(ctx context.Context, s Source, p Purpose) (list []Key, _ error
 	return list, nil
 }
 
-func fetch(ctx context.Context, s Source, p Purpose, earlier *keys.ID) (*Key, error) {
+func fetch(ctx context.Context, s KeySource, p KeyPurpose, earlier *keys.ID) (*SealingKey, error) {
 	r, err := s.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{Earlier: earlier}})
 	switch hotline.CodeOf(err) {
 	case hotline.CodeDenied, hotline.CodeNotFound:
@@ -73,11 +73,11 @@ func fetch(ctx context.Context, s Source, p Purpose, earlier *keys.ID) (*Key, er
 	if r.CacheKey == nil {
 		return nil, desk.ErrAnswer
 	}
-	return new(Key(sha256.Sum256(append([]byte(p), r.CacheKey.Key...)))), nil
+	return new(SealingKey(sha256.Sum256(append([]byte(p), r.CacheKey.Key...)))), nil
 }
 
 // FormerKeys returns the keys that the officer had before the one in use, the newest first.
-func FormerKeys(s Source) (list []keys.Public) {
+func FormerKeys(s KeySource) (list []keys.Public) {
 	inUse := false
 	for _, d := range slices.Backward(s.Directories) {
 		switch o := d.OfficerByName(s.Officer); {
@@ -92,12 +92,12 @@ func FormerKeys(s Source) (list []keys.Public) {
 }
 
 // Seal encrypts the content of the file with a name.
-func (k Key) Seal(name string, content []byte) []byte {
+func (k SealingKey) Seal(name string, content []byte) []byte {
 	return k.aead().Seal(nil, nil, content, []byte(name))
 }
 
-// Open returns the content of the file with a name, or nil if none of the keys has sealed it.
-func Open(name string, sealed []byte, candidates ...Key) []byte {
+// Unseal returns the content of the file with a name, or nil if none of the keys has sealed it.
+func Unseal(name string, sealed []byte, candidates ...SealingKey) []byte {
 	for _, k := range candidates {
 		if content, err := k.aead().Open(nil, nil, sealed, []byte(name)); err == nil {
 			return content
@@ -106,7 +106,7 @@ func Open(name string, sealed []byte, candidates ...Key) []byte {
 	return nil
 }
 
-func (k Key) aead() cipher.AEAD {
+func (k SealingKey) aead() cipher.AEAD {
 	block, err := aes.NewCipher(k[:])
 	if err != nil {
 		panic("homekey: " + err.Error()) // the size of the key is right

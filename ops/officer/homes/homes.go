@@ -8,14 +8,14 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/instrument"
 )
 
-// Home is the folder of an officer for one convention.
-type Home struct {
+// Folder is the folder of an officer for one convention.
+type Folder struct {
 	Dir   string
 	Name  string // what --instrument takes; "" if it has none
 	Party hotline.Party
@@ -24,34 +24,34 @@ type Home struct {
 }
 
 // Label names the convention for a person.
-func (h Home) Label() string { return cmp.Or(h.Name, filepath.Base(h.Dir)) }
+func (h Folder) Label() string { return cmp.Or(h.Name, filepath.Base(h.Dir)) }
 
 // Option chooses the convention on a command line. Unlike --instrument, it works wherever the
 // folder lies.
-func (h Home) Option() string { return "--home " + strict.Shell(h.Dir) }
+func (h Folder) Option() string { return "--home " + strict.Shell(h.Dir) }
 
 // read reads only what tells a folder from others. officer.Load would also verify its documents,
 // for each folder at each command.
-func read(dir string) (Home, error) {
+func read(dir string) (Folder, error) {
 	const maxSettings = 8 << 20
-	text, err := ceremony.ReadFile(filepath.Join(dir, profile.SettingsFile), maxSettings)
+	text, err := chain.ReadFile(filepath.Join(dir, profile.SettingsFile), maxSettings)
 	if err == nil {
 		text, err = strict.Text(text)
 	}
 	if err != nil {
-		return Home{}, err
+		return Folder{}, err
 	}
 	var settings struct{ Party, Convention, Instrument string }
 	if err := toml.Unmarshal(text, &settings); err != nil {
-		return Home{}, err
+		return Folder{}, err
 	}
 	id, err := strict.ID(settings.Convention)
-	return Home{dir, settings.Instrument, hotline.Party(strict.Party(settings.Party)), id}, err
+	return Folder{dir, settings.Instrument, hotline.Party(strict.Party(settings.Party)), id}, err
 }
 
-// In returns the homes in an absolute path, by the names that the console gives them. Settings that
+// FoldersIn returns the homes in an absolute path, by the names that the console gives them. Settings that
 // cannot be read are skipped: the command that uses them reports why.
-func In(root string) (list []Home) {
+func FoldersIn(root string) (list []Folder) {
 	dirs, _ := profile.Homes(root)
 	for _, dir := range dirs {
 		h, err := read(dir)
@@ -66,16 +66,16 @@ func In(root string) (list []Home) {
 	return list
 }
 
-// Around returns the home in dir, and one for each of the officer's other conventions. Those lie in
+// FoldersAround returns the home in dir, and one for each of the officer's other conventions. Those lie in
 // dir, beside it, or in its parent. own is nil if dir itself has no settings.
-func Around(dir string) (own *Home, others []Home) {
+func FoldersAround(dir string) (own *Folder, others []Folder) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, nil
 	}
-	all := In(dir)
+	all := FoldersIn(dir)
 	if len(all) == 1 && all[0].Dir == dir {
-		all = In(filepath.Dir(dir))
+		all = FoldersIn(filepath.Dir(dir))
 	}
 	seen := map[hotline.ID]bool{} // the folders of colleagues may lie there too
 	for _, h := range all {
@@ -94,11 +94,11 @@ func Around(dir string) (own *Home, others []Home) {
 }
 
 // OthersOfParty returns the other homes around dir that are of the same party.
-func OthersOfParty(dir string) (list []Home) {
+func OthersOfParty(dir string) (list []Folder) {
 	if dir == "" { // a session that was not read from a folder
 		return nil
 	}
-	own, others := Around(dir)
+	own, others := FoldersAround(dir)
 	for _, h := range others {
 		if own != nil && h.Party == own.Party {
 			list = append(list, h)

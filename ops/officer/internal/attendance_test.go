@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,7 +29,7 @@ func TestAttendanceIsSignedInEnglishAndReadInAnyLanguage(t *testing.T) {
 		{"", "No.", "No."},
 	} {
 		m := d.fillForm(hotline.KindReply, call, answers(c.attendance, c.words))
-		if got := view.TextOf(m.Body); got != c.signed {
+		if got := history.TextOf(m.Body); got != c.signed {
 			t.Errorf("%+v: signed %q", c, got)
 		}
 		rows := french.Fields().AddSaid(new(m.Header()), m.Body).Rows

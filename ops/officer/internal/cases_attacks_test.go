@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
@@ -19,7 +18,7 @@ import (
 
 // rows returns each row of the attacks as "VICTIM<OTHER: MOVERS MOVE", with a "+" for each case
 // that has joined it.
-func (d *memoryDesk) rows(index *officer.Cases) (string, []view.Attack) {
+func (d *memoryDesk) rows(index *cases.Index) (string, []view.Attack) {
 	d.Helper()
 	list, _, err := d.session.Reader().Attacks(d.Context(), index, &d.status)
 	d.must(err)
@@ -32,7 +31,7 @@ func (d *memoryDesk) rows(index *officer.Cases) (string, []view.Attack) {
 
 func (d *memoryDesk) expectRows(want string) []view.Attack {
 	d.Helper()
-	got, list := d.rows(new(officer.Cases))
+	got, list := d.rows(new(cases.Index))
 	if got != want {
 		d.Fatalf("rows %q, want %q", got, want)
 	}
@@ -56,7 +55,7 @@ func TestRequestTakesUpAReport(t *testing.T) {
 	request := d.ask("XA", "XC", firstSource)
 	d.expectRows("XA<XC: [XC] stop, XA<XB: [XA] ask")
 	d.addSource(request, secondSource)
-	if a := d.expectRows("XA<XC+: [XC] stop")[0]; view.TitleOf(a.Body) != reportTitle || a.TLP != hotline.TLPRed ||
+	if a := d.expectRows("XA<XC+: [XC] stop")[0]; history.TitleOf(a.Body) != reportTitle || a.TLP != hotline.TLPRed ||
 		!slices.Equal(a.Reporters, []hotline.Party{"XB"}) || a.First.Further != nil || a.Untold != nil {
 		t.Errorf("%+v", a)
 	}
@@ -96,7 +95,7 @@ func TestTaskHasTheLabelOfItsWrongValues(t *testing.T) {
 	report := d.receiveReport(trafficFrom(firstSource, secondSource), withLabel(hotline.TLPRed))
 	d.correctReport(report, firstSource, hotline.TLPRed)
 	task := view.Task{DutyView: desk.DutyView{Subject: report.ID}}
-	history.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
+	view.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
 	if task.Wrong == nil || task.TLP() != hotline.TLPRed {
 		t.Errorf("%q under %v", task.Wrong, task.TLP())
 	}
@@ -165,7 +164,7 @@ func TestCasesThatWereReadAreNotCountedAsUnread(t *testing.T) {
 	d.ask("XC", "XA", secondSource)
 	d.onlyLive(received)
 	d.status.Attention.MoreLive = 2
-	_, unread, err := d.session.Reader().Attacks(d.Context(), new(officer.Cases), &d.status)
+	_, unread, err := d.session.Reader().Attacks(d.Context(), new(cases.Index), &d.status)
 	d.must(err)
 	r, err := d.session.Reader().PeriodReport(d.Context(), 1, false)
 	d.must(err)
@@ -185,8 +184,8 @@ func TestGravestAttackComesFirst(t *testing.T) {
 	d.tell(ended, hotline.TrafficEnded)
 	const want = "XC<XA: [XA] stop, XA<XB: [XB] stop, XB<XA: [XB] confirm"
 	d.expectRows(want)
-	index := new(officer.Cases)
-	_, err := index.Read(t.Context(), d.session)
+	index := new(cases.Index)
+	_, err := index.Read(t.Context(), d.session.Connection(), d.session.Time())
 	d.must(err)
 	d.fail = func(r *desk.Request) error {
 		if r.Show != nil && r.Show.ID == ended.ID.String() {
@@ -195,7 +194,7 @@ func TestGravestAttackComesFirst(t *testing.T) {
 		return nil
 	}
 	for range 2 {
-		if list := d.session.Profile().ListCases(index, cases.CaseFilter{Open: true}, nil, 9); list.Total != 3 {
+		if list := index.List(d.session.Profile().Viewpoint(), cases.CaseFilter{Open: true}, nil, 9); list.Total != 3 {
 			t.Errorf("%d cases are open, want 3", list.Total)
 		}
 		if got, _ := d.rows(index); got != want {
@@ -237,7 +236,7 @@ func TestFailedListingHidesNoAttack(t *testing.T) {
 				}
 				return nil
 			}
-			_, _, err := d.session.Reader().Attacks(t.Context(), new(officer.Cases), &d.status)
+			_, _, err := d.session.Reader().Attacks(t.Context(), new(cases.Index), &d.status)
 			if listings.Load() < failing {
 				break
 			}
@@ -259,7 +258,7 @@ func TestAddedSourceIsProposedForTheTrail(t *testing.T) {
 		d := newMemoryDesk(t)
 		received, _ := d.passOn()
 		d.addSource(received, c.source, withLabel(c.label))
-		page, err := d.session.Reader().Case(t.Context(), new(officer.Cases), *received.InCase(), 0)
+		page, err := d.session.Reader().Case(t.Context(), new(cases.Index), *received.InCase(), 0)
 		d.must(err)
 		if slices.ContainsFunc(page.Next, func(a view.CaseAction) bool { return a.Do == "pass-sources" && a.Party == "XC" }) != c.want {
 			t.Errorf("%+v: proposed are %+v", c, page.Next)

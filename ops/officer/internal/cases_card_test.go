@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -29,7 +29,7 @@ func (d *memoryDesk) askTogether(states ...hotline.Party) (requests []*hotline.S
 
 // statusText returns what the terminal prints of the attacks.
 func (d *memoryDesk) statusText() string {
-	_, rows := d.rows(new(officer.Cases))
+	_, rows := d.rows(new(cases.Index))
 	var out strings.Builder
 	sheet := terminal.NewSheet(&out, inEnglish().Book)
 	sheet.WriteAttacks(&view.Overview{Attacks: rows}, &d.status, func(*view.Task) string { return "" })
@@ -99,7 +99,7 @@ func TestLargeCardLeavesRoomAndSaysWhatItLacks(t *testing.T) {
 		states = append(states, "XB")
 	}
 	d.onlyLive(append([]*hotline.Statement{other}, d.askTogether(states...)[:128]...)...)
-	_, all := d.rows(new(officer.Cases))
+	_, all := d.rows(new(cases.Index))
 	rows := view.FoldCards(all)
 	if len(rows) != 2 || rows[0].Card == nil || !rows[0].Card.Incomplete || rows[1].ID != *other.InCase() {
 		t.Fatalf("%d entries", len(rows))
@@ -113,7 +113,7 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	request := d.askTogether("XB", "XC")[0]
 	duty := desk.DutyView{Class: hotline.DutyAwait, Subject: request.ID, Case: request.InCase(), Peer: "XB", Status: hotline.Actual}
 	d.status.Duties = []desk.DutyView{duty}
-	_, rows := d.rows(new(officer.Cases))
+	_, rows := d.rows(new(cases.Index))
 	d.wantMatch(d.statusText(), inLineOf("XB", inEnglish().Text("situation.due-first")))
 	for step, want := range map[desk.Step]bool{desk.StepWait: true, desk.StepTelephone: false} {
 		if got := rows[0].Card.Holds(&view.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
@@ -122,7 +122,7 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	}
 }
 
-var listBody = &hotline.Evidence{File: &hotline.File{Name: sources.FileName, Sealed: new(hotline.SealedFile)}}
+var listBody = &hotline.Evidence{File: &hotline.File{Name: sources.ListFileName, Sealed: new(hotline.SealedFile)}}
 
 // Promise: a request counts as a sample only while a list of its own author stands for it.
 func TestSampleNamesItsList(t *testing.T) {
@@ -208,11 +208,11 @@ func TestLaterRoundJoinsItsFlood(t *testing.T) {
 				}
 				return a.Card != nil && holds(first) && holds(later[0]) && !a.Card.Incomplete
 			}
-			if _, rows := d.rows(new(officer.Cases)); slices.ContainsFunc(rows, hasBoth) != c.joins {
+			if _, rows := d.rows(new(cases.Index)); slices.ContainsFunc(rows, hasBoth) != c.joins {
 				t.Errorf("the list joins them: %t", !c.joins)
 			}
 			for _, st := range []*hotline.Statement{first, later[0]} {
-				page, err := d.session.Reader().Case(t.Context(), new(officer.Cases), *st.InCase(), 0)
+				page, err := d.session.Reader().Case(t.Context(), new(cases.Index), *st.InCase(), 0)
 				d.must(err)
 				if slices.ContainsFunc(page.AttackRows, hasBoth) != c.joins {
 					t.Errorf("the page of %s joins them: %t", st.Header.To, !c.joins)

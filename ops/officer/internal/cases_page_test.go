@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -33,7 +33,7 @@ func (d *memoryDesk) owe(st *hotline.Statement, classes ...hotline.Duty) {
 
 func (d *memoryDesk) pageOf(st *hotline.Statement) *view.Case {
 	d.Helper()
-	page, err := d.session.Reader().Case(d.Context(), new(officer.Cases), *st.InCase(), 0)
+	page, err := d.session.Reader().Case(d.Context(), new(cases.Index), *st.InCase(), 0)
 	d.must(err)
 	return page
 }

@@ -4,17 +4,16 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/cases"
 )
 
 // endedWith returns the ended attacks that list a source, while the list of open attacks is full.
-func (d *memoryDesk) endedWith(e *elsewhere.Ended, source string) elsewhere.Result {
+func (d *memoryDesk) endedWith(e *cases.EndedAttacks, source string) cases.Elsewhere {
 	d.Helper()
-	var index officer.Cases
+	var index cases.Index
 	for done := false; !done; {
 		var err error
-		done, err = index.Read(d.Context(), d.session)
+		done, err = index.Read(d.Context(), d.session.Connection(), d.session.Time())
 		d.must(err)
 	}
 	return e.AttacksListing(d.Context(), d.session.Log(), &index, nil, &d.status, []string{source})
@@ -30,7 +29,7 @@ func TestEndedAttackAmongManyOpenOnes(t *testing.T) {
 			d.tell(request, hotline.TrafficContinues)
 		}
 	}
-	if got := d.endedWith(new(elsewhere.Ended), firstSource); len(got.Attacks) != 1 || got.Incomplete {
+	if got := d.endedWith(new(cases.EndedAttacks), firstSource); len(got.Attacks) != 1 || got.Incomplete {
 		t.Errorf("%d attacks, incomplete: %t", len(got.Attacks), got.Incomplete)
 	}
 }
@@ -42,7 +41,7 @@ func TestManyEndedAttacksAreReadInSteps(t *testing.T) {
 	for range 40 {
 		d.tell(d.ask("XA", "XB", secondSource), hotline.TrafficEnded)
 	}
-	var e elsewhere.Ended
+	var e cases.EndedAttacks
 	if got := d.endedWith(&e, firstSource); !got.Incomplete {
 		t.Errorf("%d attacks, and no doubt", len(got.Attacks))
 	}

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -37,16 +37,16 @@ func TestAdviceToUnblock(t *testing.T) {
 		other := view.Attack{First: casefile.Attack{Victim: "XA", Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}
 		other.Status = hotline.Actual
 		c.change(&other)
-		if got := elsewhere.Of(here, hotline.Actual, retracted, []view.Attack{other}, c.unread).Advice(f, retracted); !slices.Equal(got, c.want) {
+		if got := cases.ElsewhereOf(here, hotline.Actual, retracted, []view.Attack{other}, c.unread).Advice(f, retracted); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 	open := []view.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}}
-	if got := elsewhere.Of(here, 0, retracted[:1], open, 0).Advice(f, retracted[:1]); !slices.Equal(got, []string{kept}) {
+	if got := cases.ElsewhereOf(here, 0, retracted[:1], open, 0).Advice(f, retracted[:1]); !slices.Equal(got, []string{kept}) {
 		t.Errorf("nothing is free: %q", got)
 	}
 	withPort := append(retracted, indicators.Listing{Indicator: firstSource + ":443", State: indicators.Added})
-	if got := new(elsewhere.Result).Advice(f, withPort); !slices.Equal(got, []string{second}) {
+	if got := new(cases.Elsewhere).Advice(f, withPort); !slices.Equal(got, []string{second}) {
 		t.Errorf("one stands with a port: %q", got)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -33,7 +33,7 @@ func TestAttacksShareAnAddressInAnySpelling(t *testing.T) {
 		for _, pair := range [][2]string{{x.one, x.other}, {x.other, x.one}} {
 			open := []view.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(pair[0])}}
 			got := ""
-			for _, a := range elsewhere.AttacksListing(open, pair[1:]) {
+			for _, a := range cases.AttacksListing(open, pair[1:]) {
 				got = strings.Join(a.Values, " ")
 			}
 			if got != x.want {
@@ -55,12 +55,12 @@ func TestSharedValuesKeepTheirLabel(t *testing.T) {
 		{Indicator: green, State: indicators.Added, TLP: hotline.TLPGreen},
 		{Indicator: red, State: indicators.Added, TLP: hotline.TLPRed}}}}
 	for value, want := range map[string]hotline.TLP{green: hotline.TLPGreen, "198.51.100.0/24": hotline.TLPRed} {
-		if got := elsewhere.AttacksListing(open, []string{value})[0].TLP; got != want {
+		if got := cases.AttacksListing(open, []string{value})[0].TLP; got != want {
 			t.Errorf("what is shared with %s is %s, want %s", value, got, want)
 		}
 	}
 	ours := []indicators.Listing{{Network: "198.51.100.0/24", State: indicators.Retracted, TLP: hotline.TLPAmber}}
-	found := elsewhere.Result{Attacks: elsewhere.AttacksListing(open, []string{ours[0].Network})}
+	found := cases.Elsewhere{Attacks: cases.AttacksListing(open, []string{ours[0].Network})}
 	if advice := strings.Join(found.Advice(inEnglish(), ours), " "); !strings.Contains(advice, red+" (TLP:RED)") {
 		t.Errorf("the advice is %q", advice)
 	}

@@ -109,10 +109,10 @@ func TestResultIsPassedBackAsTheirsAgain(t *testing.T) {
 
 // Promise: if we have asked two further states, a refusal is ascribed to the one that refused.
 func TestRefusalKeepsItsAuthor(t *testing.T) {
-	stop := func(p hotline.Party, r hotline.Result) view.ReplyState {
-		return view.ReplyState{Party: p, Outcomes: []view.Outcome{{Request: hotline.RequestStop, Result: r}}}
+	stop := func(p hotline.Party, r hotline.Result) history.ReplyState {
+		return history.ReplyState{Party: p, Outcomes: []history.Outcome{{Request: hotline.RequestStop, Result: r}}}
 	}
-	theirs := []view.ReplyState{stop("XD", hotline.ResultDone), stop("XC", hotline.ResultRefused)}
+	theirs := []history.ReplyState{stop("XD", hotline.ResultDone), stop("XC", hotline.ResultRefused)}
 	if got := history.PassBack(new(stop("XA", hotline.ResultLeadsOn)), theirs); got.Party != "XC" {
 		t.Errorf("%+v", got)
 	}
@@ -235,7 +235,7 @@ func TestCommandOfAStep(t *testing.T) {
 	for do, want := range map[casefile.Action]string{casefile.RelayEnd: "--traffic ended ", casefile.Confirm: "ended|continues",
 		casefile.LookAgain: "--to XC", casefile.PassBack: "--to XB"} {
 		kind, _ := do.Form()
-		got := history.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}})
+		got := view.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}})
 		if !strings.Contains(got+" ", want) {
 			t.Errorf("%s: %s", do, got)
 		}
@@ -287,7 +287,7 @@ func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
 		a["releaser"] = []string{"XA-R1"}
 		m := d.fillForm(hotline.KindSupplement, alert, a)
 		r := d.review(m)
-		return view.FactsOf(m.Body), r
+		return history.FactsOf(m.Body), r
 	}
 	says := func(texts []string, word string) bool { return strings.Contains(strings.Join(texts, " "), word) }
 

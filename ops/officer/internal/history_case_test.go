@@ -8,7 +8,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
 )
 
 // story builds a case of XA in XA's log. Statement n has the id n, and is logged at second n.
@@ -45,11 +44,11 @@ func listing(indicators ...string) hotline.Facts { return hotline.Facts{Indicato
 func TestDraftGoesOutOfDate(t *testing.T) {
 	s := newStory(hotline.TLPAmber, "")
 	alert := s.send(hotline.KindAlert, "XA", "XB", hotline.TLPAmber, &hotline.Alert{Facts: listing("one.example")})
-	draft := func(k hotline.Kind, to hotline.Party, indicators ...string) history.Draft {
-		return history.Draft{Kind: k, To: []hotline.Party{to}, Written: alert.Time,
+	draft := func(k hotline.Kind, to hotline.Party, indicators ...string) history.UnreleasedReport {
+		return history.UnreleasedReport{Kind: k, To: []hotline.Party{to}, Written: alert.Time,
 			Body: &hotline.Supplement{Facts: listing(indicators...)}}
 	}
-	expect := func(name string, d history.Draft, want *history.Entry) {
+	expect := func(name string, d history.UnreleasedReport, want *history.Entry) {
 		t.Helper()
 		if got := s.Outdates(d); got != want {
 			t.Errorf("%s: outdated by %v, want %v", name, got, want)
@@ -138,8 +137,8 @@ func TestAssessmentSettlesWhoseATargetIs(t *testing.T) {
 // Promise: when further parties have answered, no success hides work that is left undone, and logs
 // count as preserved only until the first holder drops them.
 func TestWeightiestResultIsPassedBack(t *testing.T) {
-	state := func(stop hotline.Result, preserved hotline.Time) view.ReplyState {
-		return view.ReplyState{Preserved: preserved, Outcomes: []view.Outcome{
+	state := func(stop hotline.Result, preserved hotline.Time) history.ReplyState {
+		return history.ReplyState{Preserved: preserved, Outcomes: []history.Outcome{
 			{Request: hotline.RequestStop, Result: stop}, {Request: hotline.RequestPreserve, Result: hotline.ResultDone}}}
 	}
 	for _, c := range []struct{ ours, second, third, want hotline.Result }{
@@ -149,7 +148,7 @@ func TestWeightiestResultIsPassedBack(t *testing.T) {
 		{hotline.ResultLeadsOn, hotline.ResultRefused, hotline.ResultDone, hotline.ResultRefused},
 		{hotline.ResultRefused, hotline.ResultDone, hotline.ResultDone, hotline.ResultRefused},
 	} {
-		got := history.PassBack(new(state(c.ours, 30)), []view.ReplyState{state(c.second, 10), state(c.third, 20)})
+		got := history.PassBack(new(state(c.ours, 30)), []history.ReplyState{state(c.second, 10), state(c.third, 20)})
 		if got.Outcomes[0].Result != c.want || got.Preserved != 10 || got.OwnRefusal != (c.ours == hotline.ResultRefused) {
 			t.Errorf("%v: %+v", c, got)
 		}

@@ -97,7 +97,7 @@ func TestScriptReadsAsPersonOrIsRefused(t *testing.T) {
 // which is no question: the row is true without it.
 func settleAsPerson(r *rand.Rand, c reading.Context, text string) (settled string, wasAsked bool) {
 	book, questions := codebook.Open(codebook.English), 0
-	d := settle.Dialogue{Book: book, Context: c, Ask: func(question string, options []form.Choice) (string, error) {
+	d := settle.PasteDialogue{Book: book, Context: c, Ask: func(question string, options []form.Choice) (string, error) {
 		if strings.HasSuffix(question, book.Text("write.row-no-time")) {
 			return "", nil
 		}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: the releaser of "we have stopped it" hears what the victim has said since the draft was
@@ -34,7 +33,7 @@ func TestReleaserHearsTheVictimsNews(t *testing.T) {
 	} {
 		d := newMemoryDesk(t)
 		request := d.ask("XB", "XA", firstSource)
-		draft := &view.Draft{Since: d.now, Body: &hotline.Words{Text: "Stopped."}}
+		draft := &history.Draft{Since: d.now, Body: &hotline.Words{Text: "Stopped."}}
 		draft.Statement = d.sign("XA", "XB", hotline.KindReply, draft.Body, answering(request, hotline.ResultDone))
 		composer := d.session.Composer()
 		before := composer.ReviewDraft(t.Context(), f, draft)

@@ -199,7 +199,7 @@ func TestRepetitionIsToldOnce(t *testing.T) {
 	x.Status = hotline.Actual
 	before := x.review(t)
 	first := &hotline.Statement{Header: x.Header}
-	x.Around.Drafts = []view.Draft{{Statement: first, Body: x.Body}}
+	x.Around.Drafts = []history.Draft{{Statement: first, Body: x.Body}}
 	now := func(*hotline.Header) history.Circumstances { return x.Around }
 	after := x.review(t)
 	if review.Again(before, &x.signer, now) == nil || after.Texts(review.Repeated) == nil || review.Again(after, &x.signer, now) != nil {

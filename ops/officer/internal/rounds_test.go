@@ -26,7 +26,7 @@ func TestSampleHasNothingNew(t *testing.T) {
 		more := d.say("XB", "XA", hotline.KindInformation, &hotline.Information{Text: "More.", Traffic: second}, inCaseOf(q))
 		f, err := d.session.Reader().FileOfCase(t.Context(), *q.InCase())
 		d.must(err)
-		if got := sources.Added(f, f.Find(more.ID)); !slices.Equal(got, c.want) {
+		if got := sources.AddedSources(f, f.Find(more.ID)); !slices.Equal(got, c.want) {
 			t.Errorf("%+v: new are %v", c, got)
 		}
 	}

@@ -60,8 +60,8 @@ func TestTaskUpToALabel(t *testing.T) {
 		}
 	}
 	asked := carrier
-	asked.Business = &business.Row{Count: new(hotline.Count),
-		Answers: []business.Answer{{Party: "XB", Label: red}, {Party: "XC", Label: amber}}}
+	asked.Business = &business.BusinessRow{Count: new(hotline.Count),
+		Answers: []business.BusinessAnswer{{Party: "XB", Label: red}, {Party: "XC", Label: amber}}}
 	part, isWhole := worklist.TaskUpTo(&asked, amber)
 	if isWhole || part.TLP() != amber || part.Business.Count != nil || len(part.Business.Answers) != 1 {
 		t.Errorf("up to AMBER: %+v, whole: %t", part.Business, isWhole)

@@ -18,9 +18,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 const (
@@ -96,13 +96,13 @@ func (b Bodies) Of(st *hotline.Statement) hotline.Body {
 
 // SealBodies stores bodies in the record. A desk cannot open the statement itself: only nodes can,
 // and they open only what they hold.
-func (r *Record) SealBodies(key *homekey.Key, b Bodies) {
+func (r *Record) SealBodies(key *homekey.SealingKey, b Bodies) {
 	r.Bodies = key.Seal(r.Statement.ID.String(), hotline.MustMarshal(b))
 }
 
 // OpenBodies returns the bodies, or nil if none of the keys has sealed them.
-func (r *Record) OpenBodies(candidates ...homekey.Key) (b Bodies) {
-	plain := homekey.Open(r.Statement.ID.String(), r.Bodies, candidates...)
+func (r *Record) OpenBodies(candidates ...homekey.SealingKey) (b Bodies) {
+	plain := homekey.Unseal(r.Statement.ID.String(), r.Bodies, candidates...)
 	if hotline.Unmarshal(plain, &b, maxFile) != nil {
 		return nil
 	}
@@ -159,7 +159,7 @@ func (s Store) List() (list []*Record, failed error) {
 }
 
 func read(path string) (*Record, error) {
-	b, err := ceremony.ReadFile(path, maxFile)
+	b, err := chain.ReadFile(path, maxFile)
 	if err != nil {
 		return nil, err
 	}

@@ -5,16 +5,14 @@ package needs
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Needs names what an act is about to read, so that all of it takes one round trip. It changes no
@@ -47,73 +45,73 @@ type Needs struct {
 	lists  []*desk.Request
 }
 
-// ToSign returns what the checks before signing a statement read. If only its kind is known so
+// NeedsToSign returns what the checks before signing a statement read. If only its kind is known so
 // far, body is nil.
-func ToSign(h *hotline.Header, body hotline.Body) Needs {
+func NeedsToSign(h *hotline.Header, body hotline.Body) Needs {
 	addresses, networks := history.Mentions(body)
 	n := Needs{Status: true, Drafts: len(h.Authors) > 1, Networks: len(addresses)+len(networks) > 0}
-	if slices.Contains(Reports, h.Kind) {
+	if slices.Contains(ReportKinds, h.Kind) {
 		n.Drafts, n.Recent = true, []hotline.Kind{h.Kind}
 	}
 	n.Networks = n.Networks || h.Kind == hotline.KindAlert
-	n.Notices = slices.Contains(Accusations, h.Kind)
+	n.Notices = slices.Contains(AccusingKinds, h.Kind)
 	n.Drafts = n.Drafts || casefile.IsReport(h.Kind)
 	n.Strict = h.Kind == hotline.KindHandover || body != nil && len(history.Values(body)) > 0
 	if h.Re != nil {
 		n.Statements = []string{h.Re.String()}
 	}
-	if h.Kind != hotline.KindAcknowledgement || view.TextOf(body) != "" {
+	if h.Kind != hotline.KindAcknowledgement || history.TextOf(body) != "" {
 		n.inCase = h.Case
 	}
 	return n
 }
 
-// ToFindRepetition returns what shows whether the event of a statement was reported before.
-func ToFindRepetition(h *hotline.Header) Needs {
-	if h.Status != hotline.Actual || !slices.Contains(Reports, h.Kind) {
+// NeedsToFindRepetition returns what shows whether the event of a statement was reported before.
+func NeedsToFindRepetition(h *hotline.Header) Needs {
+	if h.Status != hotline.Actual || !slices.Contains(ReportKinds, h.Kind) {
 		return Needs{}
 	}
 	return Needs{Drafts: true, Recent: []hotline.Kind{h.Kind}}
 }
 
-// OfCase returns what the page of a case reads. asked is when another party first sent an inquiry
+// NeedsOfCase returns what the page of a case reads. asked is when another party first sent an inquiry
 // in it, or 0: the page looks for what became of that.
-func OfCase(id hotline.CaseID, asked hotline.Time) Needs {
+func NeedsOfCase(id hotline.CaseID, asked hotline.Time) Needs {
 	n := Needs{Status: true, Drafts: true, inCase: &id,
-		lists: []*desk.Request{{Inbox: ForIndex(NewStatementsPage, 0)}, {Notes: &desk.NotesRequest{Case: &id}}}}
+		lists: []*desk.Request{{Inbox: IndexRequest(NewStatementsPage, 0)}, {Notes: &desk.NotesRequest{Case: &id}}}}
 	if asked != 0 {
 		n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(asked)},
-			Ours(hotline.KindDetection, asked))
+			OursRequest(hotline.KindDetection, asked))
 	}
 	return n
 }
 
-// ForIndex returns the request for a page of the index of cases.
-func ForIndex(limit, before uint64) *desk.InboxRequest {
+// IndexRequest returns the request for a page of the index of cases.
+func IndexRequest(limit, before uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: limit, Before: before, NoLineTests: true, Answers: true, Phrases: true}
 }
 
-// ListOf returns the first request for a list of the newest statements, without line tests. It asks
+// ListRequest returns the first request for a list of the newest statements, without line tests. It asks
 // for one more than the list holds, to learn whether older ones exist.
-func ListOf(length uint64) *desk.InboxRequest {
+func ListRequest(length uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: min(length+1, hotline.MaxDeskInbox), NoLineTests: true}
 }
 
-// OfCorrectedCase is OfCase for a case of another party that has retracted something in it. The
+// NeedsOfCorrectedCase is NeedsOfCase for a case of another party that has retracted something in it. The
 // page looks for our inquiries before the case was opened.
-func OfCorrectedCase(id hotline.CaseID, opened hotline.Time) Needs {
-	n := OfCase(id, 0)
+func NeedsOfCorrectedCase(id hotline.CaseID, opened hotline.Time) Needs {
+	n := NeedsOfCase(id, 0)
 	n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(max(0, opened-RecentSpan))})
 	return n
 }
 
-// WholeCase returns the request for the list of a case together with its newest statements.
-func WholeCase(id hotline.CaseID) *desk.Request {
-	return Gather(*desk.InboxOfCase(id), 0, ConversationPage)
+// WholeCaseRequest returns the request for the list of a case together with its newest statements.
+func WholeCaseRequest(id hotline.CaseID) *desk.Request {
+	return GatherRequest(*desk.InboxOfCase(id), 0, ConversationPage)
 }
 
-// Requests returns the requests for all that n names.
-func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
+// RequestsFor returns the requests for all that n names.
+func RequestsFor(n Needs, now hotline.Time) (list []*desk.Request) {
 	add := func(wanted bool, r *desk.Request) {
 		if wanted {
 			list = append(list, r)
@@ -126,44 +124,44 @@ func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
 	add(n.Drafts, &desk.Request{Drafts: &desk.DraftsRequest{}})
 	add(n.Hits, &desk.Request{Triage: &desk.TriageRequest{}})
 	if n.Inbox > 0 {
-		page := &desk.GatherRequest{Inbox: ListOf(n.Inbox), Most: n.Inbox}
+		page := &desk.GatherRequest{Inbox: ListRequest(n.Inbox), Most: n.Inbox}
 		retractions := desk.InboxRequest{Kinds: casefile.KindsFor(), Since: max(0, now-RecentSpan)}
-		list = append(list, &desk.Request{Gather: page}, Gather(retractions, 0, n.Inbox))
+		list = append(list, &desk.Request{Gather: page}, GatherRequest(retractions, 0, n.Inbox))
 	}
 	if n.inCase != nil {
-		add(true, WholeCase(*n.inCase))
+		add(true, WholeCaseRequest(*n.inCase))
 	}
 	for _, id := range n.Cases {
-		add(CheckID(id) == nil,
-			&desk.Request{Gather: &desk.GatherRequest{ID: StripPartyPrefix(id), Most: ConversationPage}})
+		add(form.CheckID(id) == nil,
+			&desk.Request{Gather: &desk.GatherRequest{ID: form.StripPartyPrefix(id), Most: ConversationPage}})
 	}
 	for _, id := range n.Statements {
-		add(CheckID(id) == nil, &desk.Request{Show: &desk.ShowRequest{ID: StripPartyPrefix(id)}})
+		add(form.CheckID(id) == nil, &desk.Request{Show: &desk.ShowRequest{ID: form.StripPartyPrefix(id)}})
 	}
 	for _, id := range n.Notes {
-		add(CheckID(id) == nil, &desk.Request{Notes: &desk.NotesRequest{ID: StripPartyPrefix(id)}})
+		add(form.CheckID(id) == nil, &desk.Request{Notes: &desk.NotesRequest{ID: form.StripPartyPrefix(id)}})
 	}
 	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
 	for _, k := range n.Recent {
-		add(true, Ours(k, now-RepeatSpan))
+		add(true, OursRequest(k, now-RepeatSpan))
 	}
 	add(n.Origins, &desk.Request{Inbox: OnwardInquiriesSince(max(0, now-RecentSpan))})
-	add(n.Strict, Strict(now))
-	add(n.Networks, Gather(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
+	add(n.Strict, StrictRequest(now))
+	add(n.Networks, GatherRequest(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
 	return append(list, n.lists...)
 }
 
-// Ours returns the request for our newest statements of a kind.
-func Ours(k hotline.Kind, since hotline.Time) *desk.Request {
-	return Gather(ofKind(k, max(0, since)), desk.OnlyOurs, MostReports)
+// OursRequest returns the request for our newest statements of a kind.
+func OursRequest(k hotline.Kind, since hotline.Time) *desk.Request {
+	return GatherRequest(ofKind(k, max(0, since)), desk.OnlyOurs, MostReports)
 }
 
-// OurLists returns the request for our newest lists of contacts or of networks.
-func OurLists(k hotline.Kind) *desk.Request { return Ours(k, 0) }
+// OurListsRequest returns the request for our newest lists of contacts or of networks.
+func OurListsRequest(k hotline.Kind) *desk.Request { return OursRequest(k, 0) }
 
-// Strict returns the request for the recent statements under RED and AMBER+STRICT that can hold an
+// StrictRequest returns the request for the recent statements under RED and AMBER+STRICT that can hold an
 // officer's words.
-func Strict(now hotline.Time) *desk.Request {
+func StrictRequest(now hotline.Time) *desk.Request {
 	r := desk.InboxRequest{Since: max(0, now-RecentSpan), Strict: true}
 	for _, rules := range hotline.Kinds() {
 		isList := slices.Contains([]hotline.Kind{hotline.KindContacts, hotline.KindNetworks, hotline.KindPicture}, rules.Kind)
@@ -171,14 +169,14 @@ func Strict(now hotline.Time) *desk.Request {
 			r.Kinds = append(r.Kinds, rules.Kind)
 		}
 	}
-	return Gather(r, 0, 0)
+	return GatherRequest(r, 0, 0)
 }
 
-// Quotable returns the request for the newest statements about attacks and requests.
-func Quotable(now hotline.Time) *desk.Request {
+// QuotableRequest returns the request for the newest statements about attacks and requests.
+func QuotableRequest(now hotline.Time) *desk.Request {
 	kinds := slices.Concat(history.DecidingKinds, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
 		hotline.KindAssistanceRequest})
-	return Gather(desk.InboxRequest{Kinds: kinds, Since: max(0, now-RecentSpan)}, 0, MostReports)
+	return GatherRequest(desk.InboxRequest{Kinds: kinds, Since: max(0, now-RecentSpan)}, 0, MostReports)
 }
 
 // RecentSpan is how far back a review looks at other cases.
@@ -188,8 +186,8 @@ func ofKind(k hotline.Kind, since hotline.Time) desk.InboxRequest {
 	return desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}
 }
 
-// Gather returns the request for what ScanLog lists for r, with at most most of the statements.
-func Gather(r desk.InboxRequest, only desk.Selection, most uint64) *desk.Request {
+// GatherRequest returns the request for what ScanLog lists for r, with at most most of the statements.
+func GatherRequest(r desk.InboxRequest, only desk.Selection, most uint64) *desk.Request {
 	r.Limit = hotline.MaxDeskInbox
 	return &desk.Request{Gather: &desk.GatherRequest{Inbox: &r, Only: only, Most: most}}
 }
@@ -206,12 +204,12 @@ const (
 	MostReports = 64           // how many statements it opens, newest first
 )
 
-// Reports lists the kinds that report an event, where a duplicate would look like a second event.
-var Reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
+// ReportKinds lists the kinds that report an event, where a duplicate would look like a second event.
+var ReportKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
 
-// Accusations lists the kinds that call some traffic an attack. Their review compares it with the
+// AccusingKinds lists the kinds that call some traffic an attack. Their review compares it with the
 // advance notices.
-var Accusations = []hotline.Kind{hotline.KindAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}
+var AccusingKinds = []hotline.Kind{hotline.KindAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}
 
 // SubmitWindow is how long after signing the ledger still takes a statement.
 const SubmitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)
@@ -222,35 +220,14 @@ func OnwardInquiriesSince(t hotline.Time) *desk.InboxRequest {
 		Kinds: casefile.KindsFor(hotline.KindInquiry), Answers: true} // which show corrections
 }
 
-// IsLowerHex reports whether s has only the digits of an id.
-func IsLowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
-
-// StripPartyPrefix returns the id in PARTY/ID, or name itself.
-func StripPartyPrefix(name string) string {
-	if _, id, ok := strings.Cut(name, "/"); ok {
-		return id
+// NeedsOfForm returns what is read to fill in the form and to sign its statement.
+func NeedsOfForm(f *form.Form, subject string, a form.Answers) Needs {
+	n := NeedsToSign(&hotline.Header{Kind: f.Kind}, &hotline.Note{Text: a.Text(schema.Text)})
+	n.Cases = []string{subject, a.Text(schema.Re), a.Text(schema.Case)}
+	if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
+		n.Hits, n.Networks = subject != "", true
 	}
-	return name
-}
-
-// PlainID normalises a typed id or PARTY/ID: it removes spaces and a trailing ellipsis, and
-// lowercases the digits.
-func PlainID(typedID string) string {
-	s := strings.ReplaceAll(strict.Bare(typedID), " ", "")
-	s = strings.TrimRight(s, "….")
-	party, id, ok := strings.Cut(s, "/")
-	if !ok {
-		return strings.ToLower(s)
-	}
-	return strict.Party(party) + "/" + strings.ToLower(id)
-}
-
-// CheckID refuses a text that is not an id, a long enough prefix of one, or PARTY/ID.
-func CheckID(text string) error {
-	id := StripPartyPrefix(text)
-	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !IsLowerHex(id) {
-		return fault.WithHint(fault.SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
-			"hotline inbox lists the ids")
-	}
-	return nil
+	n.Networks = n.Networks || history.Decides(f.Kind)
+	n.Strict = n.Strict || history.Decides(f.Kind)
+	return n
 }

@@ -15,25 +15,24 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
-// Values are addresses, networks or indicators as an officer has typed them.
-type Values []string
+// TypedValues are addresses, networks or indicators as an officer has typed them.
+type TypedValues []string
 
-func (v Values) name(texts ...string) bool {
+func (v TypedValues) name(texts ...string) bool {
 	return slices.ContainsFunc(v, func(typed string) bool {
 		return slices.ContainsFunc(texts, func(text string) bool { return history.Names(text, typed) })
 	})
 }
 
 // Match reports whether a listing is one of the values, or a row with one at either end.
-func (v Values) Match(l *indicators.Listing) bool {
+func (v TypedValues) Match(l *indicators.Listing) bool {
 	return v.name(l.Row.Source, l.Row.Target, l.Indicator, l.Network)
 }
 
 // RemoveFrom returns what a report begins with once the values are taken out.
-func (v Values) RemoveFrom(t history.Told) *history.Told {
+func (v TypedValues) RemoveFrom(t history.Told) *history.Told {
 	f := &t.Facts
 	t.Traffic.Rows = slices.DeleteFunc(slices.Clone(t.Traffic.Rows), func(r hotline.TrafficRow) bool {
 		return v.name(r.Source, r.Target)
@@ -45,13 +44,13 @@ func (v Values) RemoveFrom(t history.Told) *history.Told {
 
 // TakeBack is RemoveFrom for values that were wrong. A source whose only target was wrong stays
 // without a target, or its reader would take it for innocent.
-func (v Values) TakeBack(t history.Told) *history.Told {
+func (v TypedValues) TakeBack(t history.Told) *history.Told {
 	rest := v.RemoveFrom(t)
 	kept := rest.Traffic.Rows
 	for _, row := range t.Traffic.Rows {
 		if row.Target = ""; row.Source != "" && !v.name(row.Source) &&
 			!slices.ContainsFunc(kept, func(r hotline.TrafficRow) bool { return r.Source == row.Source }) {
-			rest.Traffic = Merge(rest.Traffic, hotline.Traffic{Rows: []hotline.TrafficRow{row}})
+			rest.Traffic = MergeSamples(rest.Traffic, hotline.Traffic{Rows: []hotline.TrafficRow{row}})
 		}
 	}
 	v.markFields(&rest.Facts)
@@ -59,7 +58,7 @@ func (v Values) TakeBack(t history.Told) *history.Told {
 }
 
 // TakeBackFromTraffic is TakeBack for rows alone.
-func (v Values) TakeBackFromTraffic(t hotline.Traffic) hotline.Traffic {
+func (v TypedValues) TakeBackFromTraffic(t hotline.Traffic) hotline.Traffic {
 	if len(v) == 0 {
 		return t
 	}
@@ -67,16 +66,16 @@ func (v Values) TakeBackFromTraffic(t hotline.Traffic) hotline.Traffic {
 }
 
 // Without returns the indicators or networks that are none of the values.
-func (v Values) Without(texts []string) []string {
+func (v TypedValues) Without(texts []string) []string {
 	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return v.name(text) })
 }
 
 // LostTargets returns a row for each target that the reports list only with a wrong source, and
 // that is in none of the rows which replace them. Their retraction takes those targets back too.
-func (v Values) LostTargets(reports []*history.Entry, instead []hotline.TrafficRow) (lost []hotline.TrafficRow) {
+func (v TypedValues) LostTargets(reports []*history.Entry, instead []hotline.TrafficRow) (lost []hotline.TrafficRow) {
 	var rows []hotline.TrafficRow
 	for _, e := range reports {
-		rows = append(rows, view.TrafficOf(e.Body).Rows...)
+		rows = append(rows, history.TrafficOf(e.Body).Rows...)
 	}
 	settled := map[string]bool{"": true}
 	for _, row := range slices.Concat(rows, instead) {
@@ -95,7 +94,7 @@ func (v Values) LostTargets(reports []*history.Entry, instead []hotline.TrafficR
 
 // markFields marks the values in each text of a body, or of its facts, that has a row in the table
 // of fields. So a field that is added later cannot repeat a wrong value.
-func (v Values) markFields(body hotline.Body) {
+func (v TypedValues) markFields(body hotline.Body) {
 	for _, field := range schema.Values(body) {
 		limit := hotline.MaxText
 		if field.Flag == schema.Title || field.Flag == schema.Ticket {
@@ -141,7 +140,7 @@ type Restatement struct {
 }
 
 // Correct returns the correction of wrong values towards the parties.
-func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
+func Correct(c *history.Case, to []hotline.Party, wrong TypedValues) (x Correction) {
 	for _, e := range wrong.standingIn(c) {
 		if !casefile.IsReport(e.Kind) || !seq.Covers(to, e.To) {
 			x.leave(e, to, wrong)
@@ -164,7 +163,7 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 
 // CorrectUnwarned is Correct for a party that we have not warned. What lists a wrong value is
 // retracted, and one new statement says the rest.
-func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
+func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong TypedValues) (x Correction) {
 	for _, e := range wrong.standingIn(c) {
 		if slices.Contains(casefile.SaidAnew, e.Kind) && slices.Equal(to, e.To) && len(wrong.listedBy(e)) > 0 {
 			x.Retract = append(x.Retract, e)
@@ -184,7 +183,7 @@ func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Corre
 }
 
 // Search adds to Elsewhere our statements in another case that name a wrong value.
-func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
+func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong TypedValues) {
 	for _, e := range wrong.standingIn(c) {
 		x.leave(e, to, wrong)
 	}
@@ -192,19 +191,19 @@ func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
 
 // standingIn returns our standing statements that name one of the values. The words of a correction
 // name what it takes back, and are right to.
-func (v Values) standingIn(c *history.Case) []*history.Entry {
+func (v TypedValues) standingIn(c *history.Case) []*history.Entry {
 	corrected := map[hotline.ID][]string{}
 	for _, x := range c.File.Corrections() {
 		corrected[x.Main.ID], _ = x.Wrong()
 	}
 	return slices.DeleteFunc(c.Standing(), func(e *history.Entry) bool {
 		return len(v.listedBy(e)) == 0 &&
-			!slices.ContainsFunc(v.In(e), func(value string) bool { return !Values{value}.name(corrected[e.ID]...) })
+			!slices.ContainsFunc(v.In(e), func(value string) bool { return !TypedValues{value}.name(corrected[e.ID]...) })
 	})
 }
 
 // leave notes a statement with a wrong value that the correction does not retract.
-func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong Values) {
+func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong TypedValues) {
 	// Who reads the correction needs none for a mere remark.
 	if !seq.Covers(to, e.To) || len(wrong.listedBy(e)) > 0 {
 		x.Elsewhere = append(x.Elsewhere, e)
@@ -213,17 +212,17 @@ func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong Values) {
 
 // add takes the facts of a newer report, and keeps the values and words of all.
 func (r *Restatement) add(e *history.Entry) {
-	if r.Like == nil || casefile.IsAlert(e.Kind) || !casefile.IsAlert(r.Like.Kind) && view.FactsOf(e.Body) != nil {
+	if r.Like == nil || casefile.IsAlert(e.Kind) || !casefile.IsAlert(r.Like.Kind) && history.FactsOf(e.Body) != nil {
 		r.Like = e
 	}
-	r.TLP, r.Traffic = e.Label(), Merge(r.Traffic, view.TrafficOf(e.Body))
-	if view.TextOf(e.Body) != "" {
+	r.TLP, r.Traffic = e.Label(), MergeSamples(r.Traffic, history.TrafficOf(e.Body))
+	if history.TextOf(e.Body) != "" {
 		r.worded = append(r.worded, e.Body)
 	}
 	if p, ok := e.Body.(*hotline.Progress); ok {
 		r.Facts.State = p.State
 	}
-	if facts := view.IncidentFactsOf(e.Body); facts != nil {
+	if facts := history.IncidentFactsOf(e.Body); facts != nil {
 		old := r.Facts
 		r.Facts = *facts
 		r.Facts.Title = cmp.Or(facts.Title, old.Title)
@@ -237,7 +236,7 @@ func (r *Restatement) add(e *history.Entry) {
 
 // addDetails keeps the fields that only the kind of e has, such as an impact. A newer value
 // replaces an older one.
-func (r *Restatement) addDetails(e *history.Entry, wrong Values) {
+func (r *Restatement) addDetails(e *history.Entry, wrong TypedValues) {
 	if casefile.IsAlert(e.Kind) {
 		return
 	}
@@ -255,15 +254,15 @@ func (r *Restatement) addDetails(e *history.Entry, wrong Values) {
 }
 
 // In returns those of the values that a statement lists, or names among its words.
-func (v Values) In(e *history.Entry) Values {
+func (v TypedValues) In(e *history.Entry) TypedValues {
 	listed, words := v.listedBy(e), strings.Join(history.Texts(e.Body), "\n")
 	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
-		return !slices.Contains(listed, value) && Values{value}.Mark(words, math.MaxInt) == words
+		return !slices.Contains(listed, value) && TypedValues{value}.Mark(words, math.MaxInt) == words
 	})
 }
 
 // listedBy is ListedIn for a statement together with the lists that complete its sample.
-func (v Values) listedBy(e *history.Entry) Values {
+func (v TypedValues) listedBy(e *history.Entry) TypedValues {
 	inSample := v.ListedIn(e.Statement, e.Body)
 	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
 		addr := asInRow(value)
@@ -273,7 +272,7 @@ func (v Values) listedBy(e *history.Entry) Values {
 }
 
 // TakeBackFromList is TakeBack for the rows of a list, which may be very many.
-func (v Values) TakeBackFromList(rows []hotline.TrafficRow) (rest []hotline.TrafficRow) {
+func (v TypedValues) TakeBackFromList(rows []hotline.TrafficRow) (rest []hotline.TrafficRow) {
 	wrong := seq.Map(v, asInRow)
 	for _, row := range rows {
 		if slices.Contains(wrong, row.Target) {
@@ -299,19 +298,19 @@ func oncePerEnds(rows []hotline.TrafficRow) (joined []hotline.TrafficRow) {
 
 // asInRow spells a typed address as rows do, so that thousands of them can be compared quickly.
 func asInRow(typed string) string {
-	if p := ipvalue.Of(defang.Undo(typed)); p.IsSingleIP() {
+	if p := ipvalue.Of(defang.Refang(typed)); p.IsSingleIP() {
 		return p.Addr().Unmap().String()
 	}
 	return ""
 }
 
 // ListedIn returns those of the values that are in the lists of a statement.
-func (v Values) ListedIn(st *hotline.Statement, body hotline.Body) Values {
+func (v TypedValues) ListedIn(st *hotline.Statement, body hotline.Body) TypedValues {
 	if len(v) == 0 {
 		return nil
 	}
 	list := indicators.Listings([]indicators.Report{*history.ReportOf(st, body)})
 	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
-		return !slices.ContainsFunc(list, func(l indicators.Listing) bool { return Values{value}.Match(&l) })
+		return !slices.ContainsFunc(list, func(l indicators.Listing) bool { return TypedValues{value}.Match(&l) })
 	})
 }

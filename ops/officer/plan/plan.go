@@ -116,9 +116,9 @@ func FilterByTarget(t hotline.Traffic, keep func(target netip.Addr) bool) hotlin
 	return t
 }
 
-// InTurns orders rows so that each key has one before any has a second. A cut at the end of the
+// OrderInTurns orders rows so that each key has one before any has a second. A cut at the end of the
 // list then loses as few keys as it can.
-func InTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []hotline.TrafficRow {
+func OrderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []hotline.TrafficRow {
 	var turns [][]hotline.TrafficRow
 	seen := map[string]int{}
 	for _, row := range rows {
@@ -132,17 +132,17 @@ func InTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []h
 	return slices.Concat(turns...)
 }
 
-// Sample returns the rows that a statement has room for, and counts the others. Each target gets a
+// SampleRows returns the rows that a statement has room for, and counts the others. Each target gets a
 // row before any gets a second, and so does each source of a target.
-func Sample(rows []hotline.TrafficRow, room int) hotline.Traffic {
+func SampleRows(rows []hotline.TrafficRow, room int) hotline.Traffic {
 	fit := min(len(rows), room)
-	return hotline.Traffic{Rows: ByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
+	return hotline.Traffic{Rows: OrderByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
 }
 
-// ByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it can.
-func ByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
-	rows = InTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
-	return InTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
+// OrderByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it can.
+func OrderByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
+	rows = OrderInTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
+	return OrderInTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
 }
 
 // AlertTraffic returns the observations for an alert: those of each addressee's own assessment. An
@@ -155,12 +155,12 @@ func AlertTraffic(c *history.Case, to []hotline.Party, assigns bool) (t hotline.
 			rows = hotline.TrafficOf(own.Body)
 			shared := len(own.Statement.Header.Notify) > 1 && (len(rows.Rows) > 0 || rows.Omitted > 0)
 			if assigns && rows.HasTargets() {
-				rows = Merge(rows, c.Traffic)
+				rows = MergeSamples(rows, c.Traffic)
 			} else if (shared || assigns) && c.Traffic.HasTargets() {
 				rows = c.Traffic
 			}
 		}
-		t = Merge(t, rows)
+		t = MergeSamples(t, rows)
 	}
 	return t
 }
@@ -181,12 +181,12 @@ func AlertSource(c *history.Case, to []hotline.Party, newest hotline.Body) hotli
 // the added ones come first: the reader has the others already.
 func FollowUpTraffic(earlier, added hotline.Traffic) hotline.Traffic {
 	if len(earlier.Rows)+len(added.Rows) > hotline.MaxTrafficRows/2 {
-		return Merge(added, earlier)
+		return MergeSamples(added, earlier)
 	}
-	return Merge(earlier, added)
+	return MergeSamples(earlier, added)
 }
 
-// Merge merges two samples of the same traffic, without duplicate observations.
-func Merge(a, b hotline.Traffic) hotline.Traffic {
+// MergeSamples merges two samples of the same traffic, without duplicate observations.
+func MergeSamples(a, b hotline.Traffic) hotline.Traffic {
 	return hotline.Traffic{Rows: seq.Union(a.Rows, b.Rows), Omitted: max(a.Omitted, b.Omitted)}
 }

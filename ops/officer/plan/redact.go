@@ -89,7 +89,7 @@ func WithholdCodes(b hotline.Body, r history.Restricted) (found []history.Found)
 // redactor walks all fields of a value, so that a field added later cannot leak.
 type redactor struct {
 	hide  []netip.Addr // the addresses to hide, sorted
-	names Values       // other values to hide
+	names TypedValues  // other values to hide
 	mark  string       // stands for what is hidden; "" means hiddenTarget
 	// dropsEntries is set if an entry of a list goes whole when a part of it is hidden.
 	dropsEntries bool

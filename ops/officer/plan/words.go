@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/defang"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 const (
@@ -26,19 +26,19 @@ func (r *Restatement) HasWords() bool { return len(r.worded) > 0 }
 // Text returns heading, which is English, and then the words of the retracted reports with the
 // wrong values marked. Their readers are those of the restatement, so it tells nobody anything new.
 // language is "" if the reports have different ones.
-func (r *Restatement) Text(heading string, wrong Values) (text, language string) {
+func (r *Restatement) Text(heading string, wrong TypedValues) (text, language string) {
 	var words []string
 	language = "en"
 	for _, b := range r.worded {
 		// The report may be the restatement of an earlier correction.
-		lines := strings.Split(strings.TrimPrefix(view.TextOf(b), heading), "\n")
+		lines := strings.Split(strings.TrimPrefix(history.TextOf(b), heading), "\n")
 		w := wrong.Mark(strings.TrimSpace(strings.Join(slices.DeleteFunc(lines, values.IsUndatedNote), "\n")), hotline.MaxText)
 		if w == "" {
 			continue
 		}
 		if len(words) == 0 {
-			language = view.LanguageOf(b)
-		} else if language != view.LanguageOf(b) {
+			language = history.LanguageOf(b)
+		} else if language != history.LanguageOf(b) {
 			language = ""
 		}
 		words = append(slices.DeleteFunc(words, func(earlier string) bool {
@@ -56,18 +56,18 @@ var (
 )
 
 // Mark returns a text with a mark in place of each of the values, in at most limit bytes.
-func (v Values) Mark(text string, limit int) string {
+func (v TypedValues) Mark(text string, limit int) string {
 	return firstBytes(v.replace(text, wrongMark), limit)
 }
 
-func (v Values) replace(text, mark string) string {
+func (v TypedValues) replace(text, mark string) string {
 	for _, typed := range v {
-		value := defang.Undo(typed)
+		value := defang.Refang(typed)
 		if addr, err := netip.ParseAddr(value); err == nil {
 			text = indicators.ReplaceAddresses(text, mark, func(a netip.Addr) bool { return a == addr.Unmap() })
 			continue
 		}
-		spellings, err := defang.Pattern(value)
+		spellings, err := defang.DefangedPattern(value)
 		if err != nil || value == "" {
 			continue // not text, so no report has it among its words
 		}

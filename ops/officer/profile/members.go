@@ -22,16 +22,16 @@ func (s *Profile) Exchanges(k hotline.Kind, status hotline.Status) bool {
 // MayBegin is MaySign for a statement outside any case.
 func (s *Profile) MayBegin(f *form.Form) bool {
 	isHousekeeping := f.Kind.Rules().Act == hotline.ActSpeak
-	return s.MaySign(f) && !NeedsInvitation(s, f.Kind) && (isHousekeeping || leftWith(s, s.Party()) == nil)
+	return s.MaySign(f) && !s.NeedsInvitation(f.Kind) && (isHousekeeping || leftWith(s, s.Party()) == nil)
 }
 
 // NeedsInvitation reports whether our party may send a kind only in a case that another has opened.
-func NeedsInvitation(s *Profile, k hotline.Kind) bool {
+func (s *Profile) NeedsInvitation(k hotline.Kind) bool {
 	return s.Exchanges(k, 0) && s.Convention().Excludes(s.Party(), &hotline.Header{Kind: k, From: s.Party()}) != ""
 }
 
 // Reachable returns those of the parties to which our party may send a kind with a status.
-func Reachable(s *Profile, k hotline.Kind, status hotline.Status, parties ...hotline.Party) []hotline.Party {
+func (s *Profile) Reachable(k hotline.Kind, status hotline.Status, parties ...hotline.Party) []hotline.Party {
 	c := s.Convention()
 	return slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool {
 		return p == s.Party() || !c.Carries(k, status, s.Party(), p)
@@ -41,20 +41,20 @@ func Reachable(s *Profile, k hotline.Kind, status hotline.Status, parties ...hot
 // HasLostItsCase reports whether another party has lost the log in which it had opened a case by
 // some time. Its new log rejects whatever is said in that case.
 func (s *Profile) HasLostItsCase(in hotline.CaseID, openedBy hotline.Time) bool {
-	v, opening := Viewpoint(s), []*casefile.Statement{{From: in.Party, Time: openedBy}}
+	v, opening := s.Viewpoint(), []*casefile.Statement{{From: in.Party, Time: openedBy}}
 	return in.Party != s.Party() && v.AbsenceOf(in.Party, in, hotline.ID{}, slices.Values(opening)).HasLostLog()
 }
 
 // MaySignAbout is MaySign for the form of a kind about a statement, which must also reach somebody.
 func (s *Profile) MaySignAbout(k hotline.Kind, about *desk.InboxItem) bool {
-	return s.MaySign(form.Of(k)) && HasAddressee(s, form.Of(k), about, about.Time)
+	return s.MaySign(form.Of(k)) && s.HasAddressee(form.Of(k), about, about.Time)
 }
 
 // HasAddressee reports whether the statement of a form could reach anybody, if it needs to. about
 // is the form's subject, whose case was opened no later than openedBy.
-func HasAddressee(s *Profile, f *form.Form, about *desk.InboxItem, openedBy hotline.Time) bool {
+func (s *Profile) HasAddressee(f *form.Form, about *desk.InboxItem, openedBy hotline.Time) bool {
 	reachable := func(parties ...hotline.Party) []hotline.Party {
-		return slices.DeleteFunc(Reachable(s, f.Kind, about.Status, parties...), func(p hotline.Party) bool {
+		return slices.DeleteFunc(s.Reachable(f.Kind, about.Status, parties...), func(p hotline.Party) bool {
 			return about.Case != nil && p == about.Case.Party && s.HasLostItsCase(*about.Case, openedBy)
 		})
 	}
@@ -116,7 +116,7 @@ func (s *Profile) Restriction(p hotline.Party) error {
 }
 
 // HasAnyLeft reports whether a party has left the convention, or has become an observer.
-func HasAnyLeft(s *Profile) bool {
+func (s *Profile) HasAnyLeft() bool {
 	now := s.Convention()
 	isSilent := func(p hotline.Party) bool { return !slices.Contains(now.Speakers(), p) }
 	return slices.ContainsFunc(s.Documents.Conventions, func(c *hotline.SignedConvention) bool {

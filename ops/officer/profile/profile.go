@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/signers"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
@@ -48,7 +47,7 @@ func Frozen(p Profile) Profile {
 // now.
 func (s *Profile) OnCall(l *hotline.Ladder, p hotline.Precedence) []desk.RungView {
 	now := s.Time()
-	return view.Rungs(l, now, now+hotline.Time(s.Convention().Terms.Acknowledge[p-1]))
+	return Rungs(l, now, now+hotline.Time(s.Convention().Terms.Acknowledge[p-1]))
 }
 
 // MayTriage reports whether this officer may read the hits of the sensors.
@@ -112,13 +111,13 @@ func (s *Profile) MaySign(f *form.Form) bool {
 	c := s.Convention()
 	return s.Self.Has(rules.Authors[0]...) && rules.Suite <= c.Suite &&
 		c.Excludes(s.Party(), &hotline.Header{Kind: f.Kind, From: s.Party(), Case: &hotline.CaseID{}}) == "" &&
-		(f.Kind != hotline.KindAdmission || len(AdviserChoices(s)) > 0) &&
+		(f.Kind != hotline.KindAdmission || len(s.AdviserChoices()) > 0) &&
 		(!rules.OpensAck && !rules.Opens || leftWith(s, s.Party()) == nil)
 }
 
 // AddresseeChoices lists the parties to which a kind can go with a status, or with any if that is
 // 0.
-func AddresseeChoices(s *Profile, k hotline.Kind, status hotline.Status) []form.Choice {
+func (s *Profile) AddresseeChoices(k hotline.Kind, status hotline.Status) []form.Choice {
 	list := []form.Choice{}
 	c := s.Convention()
 	for _, m := range c.Parties {
@@ -131,7 +130,7 @@ func AddresseeChoices(s *Profile, k hotline.Kind, status hotline.Status) []form.
 }
 
 // ReleaserChoices lists the officers who can sign after this one.
-func ReleaserChoices(s *Profile, rules *hotline.Rules) []form.Choice {
+func (s *Profile) ReleaserChoices(rules *hotline.Rules) []form.Choice {
 	list := []form.Choice{}
 	now := s.Time()
 	for _, o := range s.Directory().Officers {
@@ -146,7 +145,7 @@ func ReleaserChoices(s *Profile, rules *hotline.Rules) []form.Choice {
 }
 
 // Successors returns the officers that can take over the desk from this one.
-func (s *Profile) Successors() []form.Choice { return ReleaserChoices(s, hotline.KindHandover.Rules()) }
+func (s *Profile) Successors() []form.Choice { return s.ReleaserChoices(hotline.KindHandover.Rules()) }
 
 // Adoptable reports whether a statement is another party's inquiry that this officer can turn into
 // a detection of our own.
@@ -217,7 +216,9 @@ func (s *Profile) SignatureStatus(st *hotline.Statement) string {
 func (s *Profile) Offline() bool { return !s.Directory().KeepsLog() }
 
 // Verify checks the signatures of a statement, and of the assessment inside an automatic alert.
-func (s *Profile) Verify(st *hotline.Statement) error { return signers.Verify(s.Documents, st) }
+func (s *Profile) Verify(st *hotline.Statement) error {
+	return signers.VerifyStatement(s.Documents, st)
+}
 
 // Author returns the name of a key's owner.
 func (s *Profile) Author(b *codebook.Book, from hotline.Party, id keys.ID) string {
@@ -229,7 +230,7 @@ func (s *Profile) Author(b *codebook.Book, from hotline.Party, id keys.ID) strin
 const minDrift = 10_000
 
 // AdviserChoices lists the advisers of the convention.
-func AdviserChoices(s *Profile) []form.Choice {
+func (s *Profile) AdviserChoices() []form.Choice {
 	list := []form.Choice{}
 	for _, p := range advisers(s) {
 		list = append(list, form.Choice{Answer: string(p)})
@@ -264,7 +265,7 @@ func (s *Profile) PossibleOwners() (names []string) {
 }
 
 // Viewpoint returns our party's view of cases, now.
-func Viewpoint(s *Profile) casefile.Viewpoint {
+func (s *Profile) Viewpoint() casefile.Viewpoint {
 	directories := func(p hotline.Party) []*hotline.SignedDirectory {
 		if s.Documents.Newest(p) < 2 && s.Convention().May(p, hotline.ActSpeak) {
 			return nil // a first directory shows no loss, and reading one costs a signature check
@@ -283,7 +284,7 @@ func (s *Profile) SendsAutomaticAlerts() bool {
 
 // AlertDeadline returns the deadline for the alert, if a case that was opened at the given time is
 // assessed now.
-func AlertDeadline(s *Profile, p hotline.Precedence, opened hotline.Time) hotline.Time {
+func (s *Profile) AlertDeadline(p hotline.Precedence, opened hotline.Time) hotline.Time {
 	terms := &s.Convention().Terms
 	return min(s.Time()+hotline.Time(terms.Alert.At(p)), opened+hotline.Time(terms.AlertCap))
 }
@@ -347,7 +348,7 @@ func (s *Profile) LocateStatementInLogs(v *desk.ShowView, st *hotline.Statement,
 }
 
 // OurNetworks returns our own networks. The settings were checked when they were read.
-func OurNetworks(p *Profile) (list []netip.Prefix) {
+func (p *Profile) OurNetworks() (list []netip.Prefix) {
 	for _, text := range p.Settings.Prefixes {
 		if network, err := sensor.ParsePrefix(text); err == nil {
 			list = append(list, network)
@@ -357,6 +358,18 @@ func OurNetworks(p *Profile) (list []netip.Prefix) {
 }
 
 // IsOwnInquiry reports whether st, which may be nil, is an inquiry of our party.
-func IsOwnInquiry(s *Profile, st *hotline.Statement) bool {
+func (s *Profile) IsOwnInquiry(st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind == hotline.KindInquiry && st.Header.From == s.Party()
+}
+
+// Rungs returns the officers that a ladder wakes, one after the other, between the arrival of a
+// warning and its deadline.
+func Rungs(l *hotline.Ladder, arrival, deadline hotline.Time) (list []desk.RungView) {
+	for _, r := range l.Receiving {
+		if r.Permille <= hotline.Deadline {
+			due := arrival + (deadline-arrival)*hotline.Time(r.Permille)/1000
+			list = append(list, desk.RungView{Due: due, Office: r.Office, Targets: l.OnCall(r.Targets, due)})
+		}
+	}
+	return list
 }

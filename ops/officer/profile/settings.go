@@ -12,10 +12,10 @@ import (
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/indicators/spared"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/instrument"
 	"example.org/hotline/ops/sensor"
@@ -96,7 +96,7 @@ type Mobile struct {
 // start there.
 func LoadSettings(home string) (*Settings, error) {
 	path := filepath.Join(home, SettingsFile)
-	text, err := ceremony.ReadFile(path, maxSettings)
+	text, err := chain.ReadFile(path, maxSettings)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fault.Refuse(fault.CodeFile,
 			"on your first day, run hotline console FOLDER with the folder from hotline setup; "+

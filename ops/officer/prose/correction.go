@@ -92,7 +92,7 @@ func takenOffLists(c *casefile.Correction, known []string) (wrong []string) {
 	known = slices.Concat(known, casefile.Listed(c.Main.Body))
 	for _, retraction := range c.Retractions {
 		for _, typed := range NamedAsWrong(retraction.Body) {
-			address := ipvalue.Of(defang.Undo(typed))
+			address := ipvalue.Of(defang.Refang(typed))
 			value := ipvalue.Text(address)
 			if address.IsSingleIP() && !slices.Contains(known, value) && !slices.Contains(wrong, value) {
 				wrong = append(wrong, value)

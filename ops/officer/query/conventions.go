@@ -8,10 +8,10 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/homes"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // The lists of networks are in the log, which only that convention's key can read. So an officer
@@ -45,7 +45,7 @@ func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
 		return err
 	}
 	path := filepath.Join(s.Settings.Home, networksCopy)
-	if old, _ := ceremony.ReadFile(path, maxNetworksCopy); bytes.Equal(old, text) {
+	if old, _ := chain.ReadFile(path, maxNetworksCopy); bytes.Equal(old, text) {
 		return nil
 	}
 	return keys.Replace(path, text, 0o600)
@@ -63,7 +63,7 @@ func OtherConventions(s *profile.Settings) (list []*history.OtherConvention) {
 // readNetworksCopy returns nil if a folder has no readable copy.
 func readNetworksCopy(dir string) *history.Owners {
 	var lists map[hotline.Party]hotline.NetworkText
-	text, err := ceremony.ReadFile(filepath.Join(dir, networksCopy), maxNetworksCopy)
+	text, err := chain.ReadFile(filepath.Join(dir, networksCopy), maxNetworksCopy)
 	if err != nil || json.Unmarshal(text, &lists) != nil {
 		return nil
 	}

@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // BadDraft is the error for a draft that fails verification on this machine. Other drafts are not
@@ -26,15 +26,15 @@ type BadDraft struct {
 func (d *BadDraft) Unwrap() error { return d.Failure }
 
 // Drafts returns the drafts that wait for a signature and can still be released.
-func (s *Log) Drafts(ctx context.Context) ([]view.Draft, error) {
+func (s *Log) Drafts(ctx context.Context) ([]history.Draft, error) {
 	list, _, err := s.StoredDrafts(ctx)
-	return slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) }), err
+	return slices.DeleteFunc(list, func(d history.Draft) bool { return d.Expired(s.Time()) }), err
 }
 
 // StoredDrafts returns the drafts that the group holds, expired ones too. Their signatures are
 // verified, and each body is the one that its header commits to. The drafts that fail these checks
 // are in bad.
-func (s *Log) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDraft, err error) {
+func (s *Log) StoredDrafts(ctx context.Context) (list []history.Draft, bad []*BadDraft, err error) {
 	if x := snapshotOf(ctx); x != nil {
 		return slices.Clone(x.Drafts), x.bad, nil
 	}
@@ -53,7 +53,7 @@ func (s *Log) StoredDrafts(ctx context.Context) (list []view.Draft, bad []*BadDr
 }
 
 // openDraft verifies a draft and opens its body.
-func (s *Log) openDraft(v *desk.DraftView) (*view.Draft, error) {
+func (s *Log) openDraft(v *desk.DraftView) (*history.Draft, error) {
 	st, err := hotline.Parse(v.Raw)
 	if err != nil {
 		return nil, err
@@ -61,8 +61,8 @@ func (s *Log) openDraft(v *desk.DraftView) (*view.Draft, error) {
 	if err := s.Verify(st); err != nil {
 		return nil, err
 	}
-	body, err := view.OpenBody(st, v.Body, v.Blind)
-	return &view.Draft{Statement: st, Since: v.Since, Body: body}, err
+	body, err := history.OpenBody(st, v.Body, v.Blind)
+	return &history.Draft{Statement: st, Since: v.Since, Body: body}, err
 }
 
 // badDraftFailure returns the failure of a draft that does not verify.
@@ -75,13 +75,13 @@ func badDraftFailure(id hotline.ID, cause error) *fault.Failure {
 // FindDraft finds a waiting draft by a prefix of its id, and returns it with its copies for further
 // addressees. A draft that was already released gives the code duplicate; one that does not verify
 // gives a BadDraft.
-func (s *Log) FindDraft(ctx context.Context, id string) (*view.Draft, error) {
+func (s *Log) FindDraft(ctx context.Context, id string) (*history.Draft, error) {
 	list, bad, err := s.StoredDrafts(ctx)
 	if err != nil {
 		return nil, err
 	}
 	d, err := findByPrefix(list, id, "hotline release lists the drafts that wait",
-		func(d *view.Draft) string { return d.Statement.ID.String() })
+		func(d *history.Draft) string { return d.Statement.ID.String() })
 	if fault.IsNotFound(err) {
 		if i := slices.IndexFunc(bad, func(d *BadDraft) bool { return strings.HasPrefix(d.ID.String(), id) }); i >= 0 {
 			err = bad[i]
@@ -96,11 +96,11 @@ func (s *Log) FindDraft(ctx context.Context, id string) (*view.Draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	return draft.Whole(d, list), nil
+	return draft.WholeAct(d, list), nil
 }
 
 // Draft finds a draft by a prefix of its id, and checks that this officer can release it.
-func (s *Log) Draft(ctx context.Context, id string) (*view.Draft, error) {
+func (s *Log) Draft(ctx context.Context, id string) (*history.Draft, error) {
 	d, err := s.FindDraft(ctx, id)
 	if err != nil {
 		return nil, err
@@ -112,7 +112,7 @@ func (s *Log) Draft(ctx context.Context, id string) (*view.Draft, error) {
 }
 
 // checkReleasable refuses a draft that this officer cannot release.
-func (s *Log) checkReleasable(d *view.Draft) error {
+func (s *Log) checkReleasable(d *history.Draft) error {
 	if next := d.Next(); next != s.Self.Key.ID() {
 		return fault.Say(hotline.CodeMissingAuthor, "ask that officer to run hotline release", "draft-of",
 			"officer", s.Author(codebook.Open(codebook.English), s.Party(), next))
@@ -131,22 +131,22 @@ func (s *Log) checkReleasable(d *view.Draft) error {
 // DraftsInCase returns what this officer releases by a prefix of a case's id: all its alerts that
 // wait, such as one for each victim, or else its only draft, with the lists that follow it. It
 // returns nil if nothing waits in the case.
-func (s *Log) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, err error) {
+func (s *Log) DraftsInCase(ctx context.Context, id string) (list []*history.Draft, err error) {
 	all, err := s.Drafts(ctx)
 	if err != nil {
 		return nil, err
 	}
-	waiting := wholeDraftsInCase(all, needs.StripPartyPrefix(id))
+	waiting := wholeDraftsInCase(all, form.StripPartyPrefix(id))
 	if len(waiting) == 0 {
 		return nil, nil
 	}
-	own := slices.DeleteFunc(slices.Clone(waiting), func(d *view.Draft) bool { return d.Next() != s.Self.Key.ID() })
+	own := slices.DeleteFunc(slices.Clone(waiting), func(d *history.Draft) bool { return d.Next() != s.Self.Key.ID() })
 	if len(own) == 0 {
 		return nil, s.checkReleasable(waiting[0])
 	}
 
 	in := own[0].Statement.Header.Case
-	list = slices.DeleteFunc(slices.Clone(own), func(d *view.Draft) bool { return !draft.IsAlertInCase(&d.Statement.Header, in) })
+	list = slices.DeleteFunc(slices.Clone(own), func(d *history.Draft) bool { return !draft.IsAlertInCase(&d.Statement.Header, in) })
 	if len(list) == 0 {
 		if err := s.checkCaseMeansDraft(ctx, own); err != nil {
 			return nil, err
@@ -163,15 +163,15 @@ func (s *Log) DraftsInCase(ctx context.Context, id string) (list []*view.Draft, 
 
 // wholeDraftsInCase returns the drafts in the case with a prefix, without those that leave with
 // another.
-func wholeDraftsInCase(all []view.Draft, prefix string) (list []*view.Draft) {
+func wholeDraftsInCase(all []history.Draft, prefix string) (list []*history.Draft) {
 	isPart := map[hotline.ID]bool{}
 	for i := range all {
 		d := &all[i]
 		if in := d.Statement.Header.Case; in == nil || !strings.HasPrefix(in.ID.String(), prefix) || isPart[d.Statement.ID] {
 			continue
 		}
-		whole := draft.Whole(d, all)
-		if slices.ContainsFunc(list, func(x *view.Draft) bool { return x.Statement.ID == whole.Statement.ID }) {
+		whole := draft.WholeAct(d, all)
+		if slices.ContainsFunc(list, func(x *history.Draft) bool { return x.Statement.ID == whole.Statement.ID }) {
 			continue
 		}
 		for _, part := range slices.Concat(whole.Further, draft.ListsReleasedWith(whole, all)) {
@@ -179,13 +179,13 @@ func wholeDraftsInCase(all []view.Draft, prefix string) (list []*view.Draft) {
 		}
 		list = append(list, whole)
 	}
-	return slices.DeleteFunc(list, func(d *view.Draft) bool { return isPart[d.Statement.ID] })
+	return slices.DeleteFunc(list, func(d *history.Draft) bool { return isPart[d.Statement.ID] })
 }
 
 // checkCaseMeansDraft refuses unless the id of a case can only mean the first of its drafts.
-func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*view.Draft) error {
+func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*history.Draft) error {
 	if len(drafts) > 1 {
-		ids := seq.Map(drafts, func(d *view.Draft) string { return d.Statement.ID.Short() })
+		ids := seq.Map(drafts, func(d *history.Draft) string { return d.Statement.ID.Short() })
 		return fault.Say(hotline.CodeReference, "hotline release ID releases one of them",
 			"several-drafts", "list", strings.Join(ids, ", "))
 	}
@@ -209,7 +209,7 @@ func (s *Log) checkCaseMeansDraft(ctx context.Context, drafts []*view.Draft) err
 // CheckTurnAgain runs CheckTurn just before the signature. An act asks for the drafts and the case
 // at once, and a correction could pass from one to the other between the answers. So the case is
 // read outside the act.
-func (s *Log) CheckTurnAgain(ctx context.Context, d *view.Draft) error {
+func (s *Log) CheckTurnAgain(ctx context.Context, d *history.Draft) error {
 	drafts, err := s.Drafts(ctx)
 	if err != nil {
 		return err
@@ -228,7 +228,7 @@ func (s *Log) CheckTurnAgain(ctx context.Context, d *view.Draft) error {
 
 // DraftAsksAboutHit reports whether a draft is an ACTUAL inquiry that names every listed source
 // address of a hit, and goes only to parties that the hit came from.
-func DraftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
+func DraftAsksAboutHit(d *history.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
 	return ok && d.Statement.Header.Status == hotline.Actual && len(from) > 0 &&
@@ -238,8 +238,8 @@ func DraftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 // FindDraftInquiries returns the draft inquiries about the given hits, by hit key. Such a hit
 // stays in triage until its inquiry is released. The draft is found by its content, so no state is
 // replicated, and nodes of two versions show the same.
-func (s *Log) FindDraftInquiries(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft) {
-	byHitKey = map[string]*view.Draft{}
+func (s *Log) FindDraftInquiries(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*history.Draft) {
+	byHitKey = map[string]*history.Draft{}
 	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {
 		return byHitKey
 	}

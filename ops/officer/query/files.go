@@ -19,7 +19,7 @@ func (s *Log) IsFileRetracted(ctx context.Context, st *hotline.Statement) (bool,
 		return false, err
 	}
 	h, e := &st.Header, c.Find(st.ID)
-	if e != nil && sources.IsList(h, e.Body) {
+	if e != nil && sources.IsSourceList(h, e.Body) {
 		sample := c.File.Find(*h.Re)
 		isTakenBack := sample != nil && sample.From == h.From && sources.IsTakenBack(c.File, sample)
 		if isTakenBack || c.File.Retraction(h.From, *h.Re) != nil {

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/policy"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -59,7 +59,7 @@ func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
 	for _, e := range s.recentDetections(ctx) {
 		if d, ok := e.Body.(*hotline.Detection); ok && e.Status == hotline.Actual && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
 			return fault.Say(fault.CodeRepeated, "hotline show "+e.ID.Short()+" shows the first one", "reported-already",
-				"kind", e.Kind, "id", e.ID.Short(), "time", view.Clock(e.Time))
+				"kind", e.Kind, "id", e.ID.Short(), "time", prose.Clock(e.Time))
 		}
 	}
 	return nil
@@ -67,7 +67,7 @@ func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
 
 // recentDetections ignores errors, so that they never block a warning.
 func (s *Gatherer) recentDetections(ctx context.Context) []*history.Entry {
-	list, _ := OpenNewest(ctx, s.Log, needs.Ours(hotline.KindDetection, s.Time()-needs.RepeatSpan))
+	list, _ := OpenNewest(ctx, s.Log, needs.OursRequest(hotline.KindDetection, s.Time()-needs.RepeatSpan))
 	return list
 }
 
@@ -81,7 +81,7 @@ func (s *Log) AdoptedHits(ctx context.Context, hits []hotline.Hit) map[string]ho
 	}
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
-	detections, err := OpenNewest(ctx, s, needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan))
+	detections, err := OpenNewest(ctx, s, needs.OursRequest(hotline.KindDetection, s.Time()-needs.RecentSpan))
 	s.Warn(err)
 	for _, e := range detections {
 		d, ok := e.Body.(*hotline.Detection)
@@ -105,11 +105,11 @@ func (s *Gatherer) fallbackHitHasPrefix(hitKeyPrefix string) bool {
 func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID string,
 	answers form.Answers) (detection hotline.ID, isCaseStatement bool, err error) {
 	since, key, status := s.Time()-needs.RepeatSpan, hitOrStatementID, hotline.Actual
-	_, noHit := s.Hit(ctx, needs.StripPartyPrefix(hitOrStatementID))
+	_, noHit := s.Hit(ctx, form.StripPartyPrefix(hitOrStatementID))
 	if !fault.IsNotFound(noHit) {
 		return detection, false, noHit // a hit leaves triage when it is adopted
 	}
-	v, st, err := s.Conn.Find(ctx, needs.StripPartyPrefix(hitOrStatementID))
+	v, st, err := s.Conn.Find(ctx, form.StripPartyPrefix(hitOrStatementID))
 	switch {
 	case fault.IsNotFound(err):
 	case err != nil:
@@ -117,7 +117,7 @@ func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID strin
 	case s.Adoptable(st):
 		key = history.InquiryHitKey(st.ID)
 		if !st.Header.TLP.MayPassOn() { // a signed inquiry always has a label
-			s.Conn.Client.Expect(ctx, needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan)) // for SurveyOwners
+			s.Conn.Client.Expect(ctx, needs.OursRequest(hotline.KindDetection, s.Time()-needs.RecentSpan)) // for SurveyOwners
 		}
 		since, status, noHit = v.Item.Time, st.Header.Status, nil
 	case st.InCase() != nil && st.InCase().Party == s.Party():

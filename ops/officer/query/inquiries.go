@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -37,12 +36,12 @@ func (s *Log) ReadInquiry(ctx context.Context, id hotline.ID) (*Inquiry, error) 
 }
 
 // Progress returns what each addressee has replied.
-func (q *Inquiry) Progress() []view.ReplyState { return q.Case.Progress(q.Statement) }
+func (q *Inquiry) Progress() []history.ReplyState { return q.Case.Progress(q.Statement) }
 
 // NextStep returns our next step about an inquiry, or nil. If that is a reply, it also returns the
 // outcomes to propose.
-func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.ReplyState, error) {
-	e, v := q.Case.Find(q.ID), profile.Viewpoint(&s.Profile)
+func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *history.ReplyState, error) {
+	e, v := q.Case.Find(q.ID), s.Viewpoint()
 	switch origin := q.Case.Origin(); {
 	case e == nil:
 		return nil, nil, nil

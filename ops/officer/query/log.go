@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/ops/officer/options"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Log reads statements, cases, drafts and hits from our group, and verifies them. Only
@@ -46,13 +45,13 @@ func (s *Log) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Sta
 }
 
 func (s *Log) openBody(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (hotline.Body, error) {
-	body, err := view.OpenBody(st, v.Body, v.Blind)
+	body, err := history.OpenBody(st, v.Body, v.Blind)
 	options.CacheVotingOptions(st, body)
 	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.CachedVotingOptions(st.Header.Re) == nil {
 		if of, asked, err := s.Conn.Find(ctx, st.Header.Re.String()); err == nil {
 			// If the question cannot be opened, the position is shown with only the option's
 			// number.
-			asks, _ := view.OpenBody(asked, of.Body, of.Blind)
+			asks, _ := history.OpenBody(asked, of.Body, of.Blind)
 			options.CacheVotingOptions(asked, asks)
 		}
 	}
@@ -63,7 +62,7 @@ func (s *Log) openBody(ctx context.Context, v *desk.ShowView, st *hotline.Statem
 // whose first statement we do not hold, such as the detection behind another state's warning. It
 // then finds the statement that names the case.
 func (s *Log) FindNamed(ctx context.Context, name string) (*desk.ShowView, *hotline.Statement, error) {
-	id := needs.StripPartyPrefix(name)
+	id := form.StripPartyPrefix(name)
 	v, st, err := s.Conn.Find(ctx, id)
 	if hotline.CodeOf(err) != hotline.CodeNotFound {
 		return v, st, err
@@ -93,7 +92,7 @@ func (s *Log) ReadNamed(ctx context.Context, name string) (*desk.ShowView, *hotl
 // statement too. A case has the id of its detection, which only the detecting party holds; other
 // parties get the newest statement of the case instead.
 func (s *Log) FindCase(ctx context.Context, name string) (*hotline.Statement, *hotline.CaseID, error) {
-	id := needs.StripPartyPrefix(name)
+	id := form.StripPartyPrefix(name)
 	_, st, err := s.Conn.Find(ctx, id)
 	if hotline.CodeOf(err) == hotline.CodeNotFound {
 		if newest, failed := s.newestInCase(ctx, id); newest != nil || failed != nil {
@@ -147,7 +146,7 @@ func (s *Log) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err er
 		seen += len(r.Triage.Hits)
 		for i := range r.Triage.Hits {
 			if err := r.Triage.Hits[i].Validate(); err != nil {
-				s.Warn(fmt.Errorf("hit %s is left out: %w", view.OneLine(view.Cut(r.Triage.Hits[i].Key, 12)), err))
+				s.Warn(fmt.Errorf("hit %s is left out: %w", prose.OneLine(prose.Cut(r.Triage.Hits[i].Key, 12)), err))
 			} else {
 				list = append(list, r.Triage.Hits[i])
 			}
@@ -161,7 +160,7 @@ func (s *Log) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err er
 
 // Hit finds a sensor hit in the triage queue by a prefix of its key.
 func (s *Log) Hit(ctx context.Context, prefix string) (*hotline.Hit, error) {
-	if len(prefix) < hotline.MinIDDigits || !needs.IsLowerHex(prefix) {
+	if len(prefix) < hotline.MinIDDigits || !form.IsLowerHex(prefix) {
 		return nil, fault.WithHint(fault.SayWrong("", "no-key", "answer", prefix, "least", hotline.MinIDDigits),
 			"hotline triage lists the keys")
 	}
@@ -233,7 +232,7 @@ const AdvisoryTimeout = 3 * time.Second
 // Expect asks the group for all that n names, without waiting for the answers. It does nothing
 // unless ctx belongs to a [desk.Act].
 func (s *Log) Expect(ctx context.Context, n needs.Needs) {
-	requests := needs.Requests(n, s.Time())
+	requests := needs.RequestsFor(n, s.Time())
 	if n.Notices {
 		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())})
 	}
@@ -321,7 +320,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	} else {
 		// This reaches far enough back unless a statement was on its way for over an hour.
 		request.Since = max(0, since-2*clockMargin)
-		s.Conn.Client.Expect(ctx, needs.Gather(request, 0, uint64(len(items))))
+		s.Conn.Client.Expect(ctx, needs.GatherRequest(request, 0, uint64(len(items))))
 	}
 	for _, it := range items {
 		if it.Direction != desk.Received {
@@ -399,10 +398,10 @@ func CheckCurrent(ctx context.Context) error {
 	case s == nil:
 		return nil
 	case s.AsOf == 0:
-		return fault.Say(hotline.CodeNotLeader, staleHint, "stale-empty", "node", view.OneLine(s.Node))
+		return fault.Say(hotline.CodeNotLeader, staleHint, "stale-empty", "node", prose.OneLine(s.Node))
 	}
 	minutes := s.Age/uint64(time.Minute.Milliseconds()) + 1
-	return fault.Say(hotline.CodeNotLeader, staleHint, "stale", "node", view.OneLine(s.Node), "time", view.Clock(s.AsOf),
+	return fault.Say(hotline.CodeNotLeader, staleHint, "stale", "node", prose.OneLine(s.Node), "time", prose.Clock(s.AsOf),
 		"minutes", minutes)
 }
 

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/view"
@@ -28,8 +29,8 @@ const confirmTimeout = 10 * time.Second
 func (s *Log) Kept() kept.Store { return kept.In(s.Settings.Home) }
 
 // HomeKeys returns the source of the keys that seal this officer's files.
-func (s *Log) HomeKeys() homekey.Source {
-	return homekey.Source{Client: s.Conn.Client, Directories: s.Documents.Of(s.Party()), Officer: s.Self.Name, Key: s.Self.Key}
+func (s *Log) HomeKeys() homekey.KeySource {
+	return homekey.KeySource{Client: s.Conn.Client, Directories: s.Documents.Of(s.Party()), Officer: s.Self.Name, Key: s.Self.Key}
 }
 
 func (s *Log) keptRecords() ([]*kept.Record, error) {
@@ -175,7 +176,7 @@ func (s *Log) WaitingStatements(ctx context.Context) (list []*hotline.Statement,
 			return fault.BadAnswer("no draft")
 		}
 		st, err := hotline.Parse(r.Draft.Raw)
-		if err == nil && !(&view.Draft{Statement: st, Since: r.Draft.Since}).Expired(s.Time()) {
+		if err == nil && !(&history.Draft{Statement: st, Since: r.Draft.Since}).Expired(s.Time()) {
 			list = append(list, st)
 		}
 		return nil
@@ -300,11 +301,11 @@ func (s *Log) FindLost(prefix string) (*kept.Record, error) {
 
 // KeysOfKept returns the keys that may open the bodies of records: that of the officer's present
 // key, and those of earlier ones. There are none for a role that reads no bodies.
-func (s *Log) KeysOfKept(ctx context.Context) ([]homekey.Key, error) {
-	key, err := homekey.Fetch(ctx, s.HomeKeys(), homekey.Submitted)
+func (s *Log) KeysOfKept(ctx context.Context) ([]homekey.SealingKey, error) {
+	key, err := homekey.FetchKey(ctx, s.HomeKeys(), homekey.ForSubmitted)
 	if key == nil {
 		return nil, err
 	}
-	earlier, err := homekey.FetchEarlier(ctx, s.HomeKeys(), homekey.Submitted)
+	earlier, err := homekey.FetchEarlierKeys(ctx, s.HomeKeys(), homekey.ForSubmitted)
 	return append(earlier, *key), err
 }

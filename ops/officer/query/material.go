@@ -14,9 +14,8 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/policy"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Gatherer fetches what a new statement is made from, and what it is compared with.
@@ -147,10 +146,10 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 // disowns the sources or part of a lost attack, and the officer has not put the inquiry into a
 // case.
 func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form.References) error {
-	if r.Re+r.Case+r.Onward != "" || needs.CheckID(r.Subject) != nil {
+	if r.Re+r.Case+r.Onward != "" || form.CheckID(r.Subject) != nil {
 		return nil
 	}
-	e, err := s.Entry(ctx, needs.StripPartyPrefix(r.Subject))
+	e, err := s.Entry(ctx, form.StripPartyPrefix(r.Subject))
 	if fault.IsSingleStatementError(err) || fault.IsNotFound(err) {
 		return nil
 	}
@@ -171,7 +170,7 @@ func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form
 // whoHasLost returns the party that we must ask anew about the attack whose sources a statement
 // lists, or "".
 func (s *Gatherer) whoHasLost(ctx context.Context, e *history.Entry) (hotline.Party, error) {
-	v := profile.Viewpoint(&s.Profile)
+	v := s.Viewpoint()
 	hasRecovered := func(p hotline.Party) bool { return p != v.Self && casefile.Recovery(v.Directories(p)) != nil }
 	if !hasRecovered(e.From) && !slices.ContainsFunc(e.To, hasRecovered) {
 		return "", nil
@@ -199,7 +198,7 @@ func (s *Gatherer) readSubject(ctx context.Context, k hotline.Kind, name string)
 	if k == hotline.KindRetract {
 		read = s.Read // never guess which statement of a case is to be taken back
 	}
-	v, st, body, err := read(ctx, needs.StripPartyPrefix(name))
+	v, st, body, err := read(ctx, form.StripPartyPrefix(name))
 	if st != nil && st.Header.From == s.Party() {
 		if request := policy.ToAnswer(k, st.ID, &st.Header); request != st.ID {
 			v, st, body, err = s.Read(ctx, request.String())
@@ -304,8 +303,8 @@ func (s *Gatherer) addRepeatedRequest(ctx context.Context, from *history.Materia
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
 // back, and whether that reply is one of our next steps. The reply is nil if we have not forwarded
 // the inquiry, or a statement on the way cannot be read.
-func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *view.ReplyState, isDue bool, err error) {
-	v := profile.Viewpoint(&s.Profile)
+func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *history.ReplyState, isDue bool, err error) {
+	v := s.Viewpoint()
 	received, err := s.ReadInquiry(ctx, id)
 	if err == nil {
 		v.Linked, err = furtherFiles(ctx, s.Log, received.Case)
@@ -347,7 +346,7 @@ func alertToFollow(c *history.Case) (*history.Entry, error) {
 	var choices []string
 	for _, e := range slices.Backward(c.Alerts()) {
 		if !slices.ContainsFunc(alerts, func(newer *history.Entry) bool { return slices.Equal(newer.To, e.To) }) {
-			alerts, choices = append(alerts, e), append(choices, e.ID.Short()+" ("+view.JoinParties(e.To)+")")
+			alerts, choices = append(alerts, e), append(choices, e.ID.Short()+" ("+prose.JoinParties(e.To)+")")
 		}
 	}
 	switch len(alerts) {
@@ -363,7 +362,7 @@ func alertToFollow(c *history.Case) (*history.Entry, error) {
 // readInquiryToForward reads a received inquiry, and refuses it if its TLP label forbids
 // forwarding.
 func (s *Gatherer) readInquiryToForward(ctx context.Context, id string) (*history.Entry, error) {
-	v, st, body, err := s.Read(ctx, needs.StripPartyPrefix(needs.PlainID(id)))
+	v, st, body, err := s.Read(ctx, form.StripPartyPrefix(form.PlainID(id)))
 	if err != nil {
 		return nil, err
 	}
@@ -397,7 +396,7 @@ func (s *Gatherer) fetchRecord(ctx context.Context, q *hotline.Question) (*hotli
 		from = q.Record.From
 	}
 	if from >= until {
-		return nil, fault.SayWrong(schema.Record, "future", "time", view.Clock(from))
+		return nil, fault.SayWrong(schema.Record, "future", "time", prose.Clock(from))
 	}
 	return s.Record(ctx, q.Concerned[0], from, until)
 }
@@ -421,7 +420,7 @@ func (s *Gatherer) ForWord(ctx context.Context, id string) (from history.Materia
 // CaseAskingToStop returns the case in which we already ask a party to stop one of some sources, and
 // that attack goes on. It returns nil if there is none, or the log cannot be read.
 func (s *Gatherer) CaseAskingToStop(ctx context.Context, p hotline.Party, status hotline.Status, sources []string) *hotline.CaseID {
-	ours, _ := OpenNewest(ctx, s.Log, needs.Ours(hotline.KindInquiry, s.Time()-needs.RecentSpan))
+	ours, _ := OpenNewest(ctx, s.Log, needs.OursRequest(hotline.KindInquiry, s.Time()-needs.RecentSpan))
 	var cases []hotline.CaseID
 	for _, e := range ours {
 		if e.Status == status && e.Case != nil && slices.Contains(e.To, p) {
@@ -433,7 +432,7 @@ func (s *Gatherer) CaseAskingToStop(ctx context.Context, p hotline.Party, status
 		if err != nil {
 			return nil
 		}
-		for _, a := range c.File.AttacksFor(profile.Viewpoint(&s.Profile), true) {
+		for _, a := range c.File.AttacksFor(s.Viewpoint(), true) {
 			isOpen := a.GoesOn() && a.Stop != nil && !a.PassedOn && !a.MustAskAnew(s.Party())
 			if isOpen && a.Other == p && seq.Overlap(a.Sources(), sources) {
 				return &id

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/officer/view"
 )
@@ -23,10 +23,10 @@ func (s *Log) Notebook(ctx context.Context, id hotline.CaseID) (view.Notebook, e
 
 // NotebookOf is like Notebook for the case of a statement, which is named as in Needs.Notes.
 func (s *Log) NotebookOf(ctx context.Context, statementID string) (view.Notebook, error) {
-	if needs.CheckID(statementID) != nil {
+	if form.CheckID(statementID) != nil {
 		return view.Notebook{}, nil
 	}
-	list, err := s.Notebooks(ctx, &desk.NotesRequest{ID: needs.StripPartyPrefix(statementID)})
+	list, err := s.Notebooks(ctx, &desk.NotesRequest{ID: form.StripPartyPrefix(statementID)})
 	if len(list) == 0 {
 		return view.Notebook{}, err
 	}

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
 )
 
 type wholeListKey struct{}
@@ -22,10 +21,10 @@ func WithWholeList(ctx context.Context, rows []hotline.TrafficRow) context.Conte
 
 // AnnouncedIn is [Announced] for the traffic that a new statement calls an attack.
 func AnnouncedIn(ctx context.Context, s *Log, h *hotline.Header, body hotline.Body, owners *history.Owners) history.Announced {
-	if body == nil || !slices.Contains(needs.Accusations, h.Kind) {
+	if body == nil || !slices.Contains(needs.AccusingKinds, h.Kind) {
 		return history.Announced{}
 	}
-	sample := view.TrafficOf(body)
+	sample := history.TrafficOf(body)
 	whole, _ := ctx.Value(wholeListKey{}).([]hotline.TrafficRow)
 	rows := slices.Concat(sample.Rows, whole)
 	for _, network := range indicators.Networks(casefile.Listed(body)) {

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // mostOwnLists limits the earlier lists with which a new one is compared.
@@ -19,7 +19,7 @@ const mostOwnLists = 8
 func (s *Log) OurLists(ctx context.Context, k hotline.Kind) (lists []history.SentList, err error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	request := needs.OurLists(k)
+	request := needs.OurListsRequest(k)
 	s.Conn.Client.Expect(ctx, request)
 
 	isWhole := true
@@ -35,7 +35,7 @@ func (s *Log) OurLists(ctx context.Context, k hotline.Kind) (lists []history.Sen
 			lists = append(lists, history.SentList{Author: s.AuthorName(st), Time: it.Time})
 		}
 		if err == nil && body == nil {
-			err = errors.New(view.OneLine(v.Unreadable))
+			err = errors.New(prose.OneLine(v.Unreadable))
 		}
 		if err != nil {
 			lists[len(lists)-1].Bodies = nil

@@ -13,8 +13,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // ignoreSkip is the skip function of a caller that does not report skipped statements.
@@ -74,7 +73,7 @@ func forEachSelected(ctx context.Context, s *Log, only selection,
 			}
 			unreadable := err == nil && body == nil
 			if unreadable {
-				err = errors.New(view.OneLine(v.Unreadable))
+				err = errors.New(prose.OneLine(v.Unreadable))
 			}
 			if unreadable || fault.IsSingleStatementError(err) {
 				skip(it, err)
@@ -216,7 +215,7 @@ func OwnersBefore(ctx context.Context, s *Log, index uint64, parties ...hotline.
 	defer act.End()
 	if parties == nil {
 		all := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindNetworks}, Before: index}
-		s.Conn.Client.Expect(ctx, needs.Gather(all, desk.OnlyLatest, 0))
+		s.Conn.Client.Expect(ctx, needs.GatherRequest(all, desk.OnlyLatest, 0))
 	}
 	lists, unread, err := networkLists(ctx, s, selection{kind: hotline.KindNetworks, before: index, from: parties})
 	if err != nil {
@@ -235,6 +234,6 @@ func ownersOf(s *Log, lists map[hotline.Party]*NetworkList, unread []hotline.Par
 		}
 		o.AddList(party, networks)
 	}
-	o.AddList(s.Party(), profile.OurNetworks(&s.Profile))
+	o.AddList(s.Party(), s.OurNetworks())
 	return o, nil
 }

@@ -5,14 +5,13 @@ import (
 	"sync"
 
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Snapshot holds what the check of every statement reads, and what is costly to verify. An act
 // with a statement for each of forty states would otherwise verify it forty times.
 type Snapshot struct {
 	Owners *history.Owners
-	Drafts []view.Draft // expired ones too
+	Drafts []history.Draft // expired ones too
 	bad    []*BadDraft
 
 	readStrict sync.Once

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Survey fetches what the bodies of a message must be compared with. The lists of networks and
@@ -65,7 +64,7 @@ func (s *Gatherer) surveyVictims(ctx context.Context, known *history.Known, h *h
 	var addresses []netip.Addr
 	for _, b := range bodies {
 		more, networks := history.Mentions(b)
-		addresses, rows = append(addresses, more...), append(rows, view.TrafficOf(b).Rows...)
+		addresses, rows = append(addresses, more...), append(rows, history.TrafficOf(b).Rows...)
 		mentions = mentions || len(more)+len(networks) > 0
 		hasNames = hasNames || slices.ContainsFunc(history.Values(b), func(v string) bool { return !history.Addr(v).IsValid() })
 	}
@@ -117,8 +116,8 @@ func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 	defer act.End()
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
-	seen := needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan)
-	newest := needs.Quotable(s.Time())
+	seen := needs.OursRequest(hotline.KindDetection, s.Time()-needs.RecentSpan)
+	newest := needs.QuotableRequest(s.Time())
 	s.Conn.Client.Expect(ctx, seen, newest)
 	s.Expect(ctx, needs.Needs{Hits: s.MayTriage()})
 	var err error
@@ -147,7 +146,7 @@ func (s *Gatherer) SurveyEarlier(ctx context.Context, known *history.Known, k ho
 	defer cancel()
 
 	inOrder := slices.SortedFunc(slices.Values(strict), func(a, b *history.Entry) int { return cmp.Compare(a.Index, b.Index) })
-	r := needs.Quotable(inOrder[0].Time)
+	r := needs.QuotableRequest(inOrder[0].Time)
 	r.Gather.Inbox.Before = inOrder[len(inOrder)-1].Index
 	entries, _, _ := s.openNewestOfEachParty(ctx, r)
 
@@ -213,7 +212,7 @@ func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, recei
 	most int) (list []*history.Case, isCut bool, err error) {
 	r := desk.InboxRequest{Since: max(0, s.Time()-needs.RecentSpan), Kinds: []hotline.Kind{hotline.KindDetection,
 		hotline.KindAssessment, hotline.KindAlert, hotline.KindSupplement, hotline.KindInquiry}}
-	s.Conn.Client.Expect(ctx, needs.Gather(r, desk.OnlyOurs, fewRecentStatements))
+	s.Conn.Client.Expect(ctx, needs.GatherRequest(r, desk.OnlyOurs, fewRecentStatements))
 	var entries []*history.Entry
 	counts := map[hotline.Party]int{}
 	err = s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {

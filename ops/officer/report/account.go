@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -76,7 +77,7 @@ func (p *page) newestFacts(f *casefile.File) *hotline.Facts {
 	var facts hotline.Facts
 	for _, a := range f.Acts() {
 		// An inquiry has facts too, but they are only what its author asks about.
-		if own := view.IncidentFactsOf(a.Body); own != nil && (a.Statement == f.Subject() || casefile.IsReport(a.Kind) && a.Stands) {
+		if own := history.IncidentFactsOf(a.Body); own != nil && (a.Statement == f.Subject() || casefile.IsReport(a.Kind) && a.Stands) {
 			facts = *own
 		}
 	}
@@ -92,7 +93,7 @@ func (p *page) newestFacts(f *casefile.File) *hotline.Facts {
 // factsTo is newestTo for one of the facts. A report that has facts, but not this one, counts.
 func (p *page) factsTo(f *casefile.File, fact func(*hotline.Facts) string) []told {
 	return newestTo(f, p.report.Party, func(x *casefile.Statement) string {
-		if facts := view.IncidentFactsOf(x.Body); facts != nil {
+		if facts := history.IncidentFactsOf(x.Body); facts != nil {
 			return ":" + fact(facts)
 		}
 		return ""
@@ -149,7 +150,7 @@ func (p *page) beginning(c *view.ReportCase, facts *hotline.Facts) string {
 }
 
 func (p *page) eventIn(x *casefile.Statement) string {
-	return p.event(cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)))
+	return p.event(cmp.Or(history.FactsOf(x.Body), new(hotline.Facts)))
 }
 
 // event names an event by the facts that say something, or returns "".
@@ -194,7 +195,7 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	if each := p.factsTo(c.File, p.sectors); len(each) > 1 {
 		var list []string
 		for _, t := range each[:min(len(each), mostParties)] {
-			if own := p.sectors(view.IncidentFactsOf(t.Body)); own != "" {
+			if own := p.sectors(history.IncidentFactsOf(t.Body)); own != "" {
 				list = append(list, p.Text("report.target-in", "sector", own, "parties", p.PartyNames(t.readers)))
 			}
 		}
@@ -365,7 +366,7 @@ func (p *page) silence(a *view.Attack) string {
 // word, which may be nil.
 func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string {
 	state := func(x *casefile.Statement) string {
-		code := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State
+		code := cmp.Or(history.FactsOf(x.Body), new(hotline.Facts)).State
 		if progress, ok := x.Body.(*hotline.Progress); ok {
 			code = progress.State
 		}

@@ -21,9 +21,9 @@ import (
 // practice come last.
 func (p *page) decideLines() []line {
 	var alarms, others, findings, practice []worklist.Item
-	for _, it := range p.board.Rest.In(worklist.Alarm, worklist.Ours, worklist.Colleague, worklist.Waiting) {
+	for _, it := range p.board.Rest.In(worklist.AlarmSection, worklist.OursSection, worklist.ColleagueSection, worklist.WaitingSection) {
 		switch {
-		case it.Section == worklist.Waiting && !isCall(it):
+		case it.Section == worklist.WaitingSection && !isCall(it):
 		case p.statusPrefix(it.Status) != "":
 			practice = append(practice, it)
 		case it.IsFinding():
@@ -36,7 +36,7 @@ func (p *page) decideLines() []line {
 	}
 	todo := func(isPractice bool) []line {
 		return p.todoLines(func(t *situation.Text, in worklist.Section) bool {
-			return in != worklist.Later && (p.statusPrefix(t.Status) != "") == isPractice
+			return in != worklist.LaterSection && (p.statusPrefix(t.Status) != "") == isPractice
 		})
 	}
 	lines := slices.Concat(p.itemLines(alarms), todo(false), p.itemLines(others),
@@ -49,8 +49,8 @@ func (p *page) decideLines() []line {
 
 // laterLines returns what we must do with more than a day left.
 func (p *page) laterLines() []line {
-	isLater := func(_ *situation.Text, in worklist.Section) bool { return in == worklist.Later }
-	return append(p.todoLines(isLater), p.itemLines(p.board.Rest.In(worklist.Later))...)
+	isLater := func(_ *situation.Text, in worklist.Section) bool { return in == worklist.LaterSection }
+	return append(p.todoLines(isLater), p.itemLines(p.board.Rest.In(worklist.LaterSection))...)
 }
 
 // isCall reports whether one of our officers must telephone about an item for which we wait.
@@ -71,7 +71,7 @@ func (p *page) itemLines(items []worklist.Item) (lines []line) {
 	var order []key
 	groups := map[key]*group{}
 	for _, it := range items {
-		if it.Kind == worklist.MarkedCase {
+		if it.Kind == worklist.MarkedCaseItem {
 			continue
 		}
 		k := key{p.itemName(it), *cmp.Or(it.Case, new(hotline.CaseID))}
@@ -142,7 +142,7 @@ func (p *page) subjectOf(t *view.Task) string {
 // marksOfOtherCases returns a line for each disputed or late case that the report has not read.
 func (p *page) marksOfOtherCases() (lines []line) {
 	for _, it := range p.list.Items {
-		if it.Kind == worklist.MarkedCase && p.number(it.Case) == "" {
+		if it.Kind == worklist.MarkedCaseItem && p.number(it.Case) == "" {
 			lines = append(lines, line{Time: minute(it.Marked.Marks[0].Time), Grave: true,
 				Lead: p.statusPrefix(it.Status) + it.Name(p.Formatter), Text: p.Isolate(string(it.Case.Party) + "/" + it.Case.ID.Short())})
 		}

@@ -31,7 +31,7 @@ func WriteUpTo(w io.Writer, r *view.Report, ceiling hotline.TLP, b *codebook.Boo
 	p.Links = links
 	p.Warnings = []string{p.Text("report.part", "label", p.Isolate(ceiling.String()))}
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
-	list, board := situation.OfReport(r)
+	list, situations := situation.OfReport(r)
 	if r.Stale {
 		p.Warnings = append(p.Warnings, p.Text("report.stale"))
 	}
@@ -39,7 +39,7 @@ func WriteUpTo(w io.Writer, r *view.Report, ceiling hotline.TLP, b *codebook.Boo
 		p.Warnings = append(p.Warnings, p.Text("console.talk-incomplete"))
 	}
 	p.board = new(situation.Board)
-	for _, s := range board.Situations {
+	for _, s := range situations.Situations {
 		if part := s.Redacted(ceiling); part != nil {
 			p.board.Situations = append(p.board.Situations, part)
 		}

@@ -10,7 +10,7 @@ import (
 
 // quote returns a text as one line, with its addresses kept apart from right-to-left words.
 func quote(text string) string {
-	return view.IsolateAddresses(strings.Join(strings.Fields(view.OneLine(text)), " "))
+	return view.IsolateAddresses(strings.Join(strings.Fields(prose.OneLine(text)), " "))
 }
 
 // quoteLines is quote for the record. It keeps the lines of a text, but at most one empty line in a

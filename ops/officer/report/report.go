@@ -30,6 +30,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -136,7 +137,7 @@ func newHead(r *view.Report, b *codebook.Book) *page {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
-	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
+	p.Summary = prose.OneLine(strings.Join(strings.Fields(r.Summary), " "))
 	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
 	if r.Since != 0 {
 		p.Kind, p.Title = p.Text("report.night"), p.Text("report.period", "from", minute(r.Since), "to", minute(r.Made))
@@ -174,7 +175,7 @@ func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 // orderCases puts the cases of the situations first, so that the brief reads in the order of their
 // numbers.
 func (p *page) orderCases() {
-	order := slices.Concat(p.board.Attacks(), p.board.Business(worklist.Ours, worklist.Colleague, worklist.Waiting, worklist.Later))
+	order := slices.Concat(p.board.Attacks(), p.board.Business(worklist.OursSection, worklist.ColleagueSection, worklist.WaitingSection, worklist.LaterSection))
 	place := func(c view.ReportCase) uint {
 		// A case without a situation gets the largest number.
 		return uint(slices.IndexFunc(order, func(s *situation.Situation) bool { return slices.Contains(s.Cases, c.ID) }))
@@ -231,7 +232,7 @@ func (p *page) LeftOut() string {
 
 // minute returns a time in UTC with its date.
 func minute(t hotline.Time) string {
-	s := view.Clock(t)
+	s := prose.Clock(t)
 	if len(s) < len("2006-01-02T15:04") {
 		return s
 	}

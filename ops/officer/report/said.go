@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -156,7 +157,7 @@ func (p *page) sayings(acts []act) (list []*saying) {
 	day := ""
 	for _, a := range acts {
 		k := a.Header.Kind
-		if k == hotline.KindEscalation || k == hotline.KindAcknowledgement && view.TextOf(a.Body) == "" {
+		if k == hotline.KindEscalation || k == hotline.KindAcknowledgement && history.TextOf(a.Body) == "" {
 			continue
 		}
 		x := p.saying(a)
@@ -202,7 +203,7 @@ func (p *page) saying(a act) *saying {
 	if slices.Contains(p.report.Unproven, e.ID) {
 		what = append(what, p.Text("console.talk-unproven"))
 	}
-	text, language := view.TextOf(e.Body), view.LanguageOf(e.Body)
+	text, language := history.TextOf(e.Body), history.LanguageOf(e.Body)
 	if q, ok := e.Body.(*hotline.Inquiry); ok {
 		text = strings.Join(q.Questions, "\n")
 	}
@@ -219,12 +220,12 @@ func (p *page) saying(a act) *saying {
 	if what = append(what, p.replyDetails(e.Body)...); corrects != nil {
 		what = append(what, prose.Correction(p.Book, corrects)...)
 	}
-	if x.Words = view.TextOf(e.Body); e.Body == nil {
+	if x.Words = history.TextOf(e.Body); e.Body == nil {
 		what = append(what, p.Text("console.talk-unreadable"))
 	} else if stock {
 		x.Words = ""
 	} else if x.Words == "" {
-		x.Words = cmp.Or(view.TitleOf(e.Body), codebook.WithoutIsolates(p.FirstWords(e.Body)))
+		x.Words = cmp.Or(history.TitleOf(e.Body), codebook.WithoutIsolates(p.FirstWords(e.Body)))
 	}
 	x.What = view.IsolateAddresses(p.statusPrefix(h.Status) + join(what...))
 	x.Words = quoteLines(x.Words)

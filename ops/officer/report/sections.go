@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -54,7 +56,7 @@ func (p *page) brief() []*section {
 	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
 	marked := &section{ID: "marked", Heading: p.Say("marked")}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"),
-		Lines: p.itemLines(slices.DeleteFunc(p.board.Rest.In(worklist.Waiting), isCall))}
+		Lines: p.itemLines(slices.DeleteFunc(p.board.Rest.In(worklist.WaitingSection), isCall))}
 	business := &section{ID: "business", Heading: p.Text("console.business"), Blocks: p.businessBlocks()}
 	for _, text := range p.list.SayOlderBusiness(p.Formatter) {
 		business.Lines = append(business.Lines, line{Text: text})
@@ -269,7 +271,7 @@ func (p *page) noteLines() (lines []line) {
 	for _, c := range p.report.Cases {
 		for _, n := range slices.Backward(c.Notebook.Notes) {
 			if n.At >= p.report.Since {
-				lines = append(lines, line{Time: minute(n.At), Lead: p.number(&c.ID) + p.Isolate(view.OneLine(n.By)),
+				lines = append(lines, line{Time: minute(n.At), Lead: p.number(&c.ID) + p.Isolate(prose.OneLine(n.By)),
 					Text: strings.Join(p.NoteRemarks(&n), " "), Words: quoteLines(n.Text)})
 			}
 		}
@@ -306,7 +308,7 @@ func (p *page) addressLines(c *view.ReportCase) (lines []line) {
 			if l.State == indicators.Added && l.Row.Target != "" && !slices.Contains(targets, l.Row.Target) {
 				targets = append(targets, l.Row.Target)
 			}
-			value, mark := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source), p.ListingMark(&l)
+			value, mark := cmp.Or(prose.OneLine(l.Indicator+l.Network), l.Row.Source), p.ListingMark(&l)
 			n, hasLine := byMark[mark]
 			switch {
 			case l.State != state || shown[value] || isFlood && l.Row.Source != "":
@@ -330,7 +332,7 @@ func (p *page) addressLines(c *view.ReportCase) (lines []line) {
 // not added up, because a later round may repeat a source.
 func (p *page) floodLines(c *view.ReportCase) (lines []line) {
 	for _, a := range p.actsOf(c) {
-		if t := view.TrafficOf(a.Body); t.Omitted > 0 && !a.retracted {
+		if t := history.TrafficOf(a.Body); t.Omitted > 0 && !a.retracted {
 			count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
 			lines = append(lines, line{Time: minute(a.Time()), Lead: codebook.Sentence(p.Say("row-source")), Text: p.Isolate("×" + count)})
 		}
@@ -347,7 +349,7 @@ func (p *page) markLines(c *view.ReportCase) (lines []line) {
 	}
 	prefix := p.number(&c.ID) + p.statusPrefix(c.Status)
 	explained := map[int]bool{}
-	var marks []view.CaseMark
+	var marks []history.CaseMark
 	for _, x := range casesOf(c) {
 		marks = append(marks, x.Marks...)
 	}
@@ -359,7 +361,7 @@ func (p *page) markLines(c *view.ReportCase) (lines []line) {
 				p.Text("console.from", "kind", p.KindName(e.Header.Kind), "party", p.PartyName(e.Header.From)))
 		}
 		if i := slices.IndexFunc(late, func(x desk.LateView) bool { return x.Subject == m.About }); i >= 0 &&
-			m.Kind == view.Missed && m.Party == p.report.Party {
+			m.Kind == history.Missed && m.Party == p.report.Party {
 			l.Text, explained[i] = join(l.Text, p.lateness(&late[i])), true
 		}
 		lines = append(lines, l)

@@ -165,7 +165,7 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 			lines = append(lines, l)
 		}
 		for _, text := range p.legalDecisions(t.Situation) {
-			if keep(t, worklist.Ours) {
+			if keep(t, worklist.OursSection) {
 				add(line{Lead: text})
 			}
 		}
@@ -179,15 +179,15 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 				it := *x.Item
 				it.Status = 0 // add names it
 				add(p.withDeadline(line{Lead: p.itemName(it)}, x.Due))
-			case x.Item == nil && keep(t, worklist.Ours) && len(t.Rows) == 1:
+			case x.Item == nil && keep(t, worklist.OursSection) && len(t.Rows) == 1:
 				add(p.withDeadline(line{Lead: x.Text, Text: p.PartyNames(t.StatesIn(x.Rows))}, t.OursBy(x.Rows)))
-			case x.Item == nil && keep(t, worklist.Ours):
+			case x.Item == nil && keep(t, worklist.OursSection):
 				add(p.withDeadline(line{Lead: x.Text}, t.OursBy(x.Rows)))
 			}
 		}
 		// If no reply is owed, the turn is the other state's, but nothing reminds it.
 		for _, text := range t.Stalled {
-			if keep(t, worklist.Ours) {
+			if keep(t, worklist.OursSection) {
 				add(line{Lead: text})
 			}
 		}

@@ -70,7 +70,7 @@ func (p *page) voteLead(c *view.ReportCase) string {
 	if n < 0 {
 		return ""
 	}
-	return view.IsolateAddresses(business.Verdict(p.Formatter, c.Questions[n].Count, p.report.Made)) + "."
+	return view.IsolateAddresses(business.VoteVerdict(p.Formatter, c.Questions[n].Count, p.report.Made)) + "."
 }
 
 func (p *page) isOpen(q view.Counted) bool {

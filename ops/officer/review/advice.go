@@ -84,7 +84,7 @@ func (x *adviser) addReplacedFacts() {
 	if told == nil {
 		return
 	}
-	facts := view.FactsOf(x.Body)
+	facts := history.FactsOf(x.Body)
 	progress, isProgress := x.Body.(*hotline.Progress)
 	if isProgress {
 		facts = &hotline.Facts{State: progress.State}
@@ -112,12 +112,12 @@ func (x *adviser) addNoFacts() {
 	if x.Body == nil || describesEvent(x.Body) {
 		return
 	}
-	words := view.TextOf(x.Body)
+	words := history.TextOf(x.Body)
 	saysMore := func(e *history.Entry) bool {
 		if e.Body == nil || seq.Covers(slices.Concat(e.To, e.Statement.Header.Notify), x.Header.To) {
 			return false
 		}
-		earlier := view.TextOf(e.Body)
+		earlier := history.TextOf(e.Body)
 		return words == "" && earlier != "" || describesEvent(e.Body) && (earlier == "" || earlier != words)
 	}
 	if slices.ContainsFunc(slices.Concat(x.Around.Case.Alerts(), x.Around.Case.Assessments()), saysMore) {
@@ -127,8 +127,8 @@ func (x *adviser) addNoFacts() {
 
 // describesEvent reports whether a warning has a title, an indicator or an address.
 func describesEvent(b hotline.Body) bool {
-	f := view.FactsOf(b)
-	return f != nil && (f.Title != "" || len(f.Indicators)+len(f.Networks)+len(view.TrafficOf(b).Rows) > 0)
+	f := history.FactsOf(b)
+	return f != nil && (f.Title != "" || len(f.Indicators)+len(f.Networks)+len(history.TrafficOf(b).Rows) > 0)
 }
 
 // addWakesNobody tells the author of urgent words that no ladder climbs for them, because their
@@ -137,14 +137,14 @@ func (x *adviser) addWakesNobody() {
 	h, rules := &x.Header, x.Header.Kind.Rules()
 	pagesNobody := rules.Delivered && !rules.OpensAck && h.Kind != hotline.KindAdmission
 	isUrgent := hotline.Urgency{Status: h.Status, Precedence: h.Precedence}.IsUrgent()
-	if pagesNobody && isUrgent && prose.OwnWords(view.TextOf(x.Body)) != "" {
+	if pagesNobody && isUrgent && prose.OwnWords(history.TextOf(x.Body)) != "" {
 		x.say(WakesNobody, "write.wakes-nobody", "parties", x.format.PartyNames(h.To))
 	}
 }
 
 // addAnnounced tells of the advance notices that match the traffic.
 func (x *adviser) addAnnounced() {
-	for _, r := range x.Around.Announced.Remarks(x.format, x.label()) {
+	for _, r := range view.NoticeRemarks(x.format, &x.Around.Announced, x.label()) {
 		c := Caution{Code: Announced, Text: r.Text}
 		if !r.Notice.IsZero() {
 			c.Notice, c.Next = r.Notice.String(), "hotline show "+r.Notice.Short()
@@ -177,7 +177,7 @@ func (x *adviser) addSealedWord() {
 func (x *adviser) addEndOfLostCase() {
 	for _, p := range x.Header.To {
 		if x.Around.Case != nil && casefile.IsEndForOldLog(&x.Header, x.Body, p) &&
-			x.Around.Case.File.AbsenceOf(profile.Viewpoint(x.signer), p, hotline.ID{}).HasLostLog() {
+			x.Around.Case.File.AbsenceOf(x.signer.Viewpoint(), p, hotline.ID{}).HasLostLog() {
 			x.say(Input, "write.end-of-lost-case", "party", x.format.PartyName(p))
 		}
 	}
@@ -189,7 +189,7 @@ func (x *adviser) addWrongAct() {
 	h, c := &x.Header, x.Around.Case
 	switch {
 	case h.Kind == hotline.KindAlert || h.Kind == hotline.KindAssessment && len(h.Notify) > 0:
-		rows := slices.Concat(c.Traffic.Rows, view.TrafficOf(x.Body).Rows)
+		rows := slices.Concat(c.Traffic.Rows, history.TrafficOf(x.Body).Rows)
 		if guide.AttackIn(x.signer, x.Around.Owners, rows, c.Hit).OnUs {
 			x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
 				Next: "hotline inquire --to PARTY asks the state that it comes from; add --request stop"})
@@ -198,7 +198,7 @@ func (x *adviser) addWrongAct() {
 		x.list = append(x.list, Caution{Code: WeAreAttacked, Text: x.Text("write.check-we-are-attacked"),
 			Next: "hotline inquire --to PARTY asks that state; if its host only calls our server, add --attacker ADDRESS"})
 	case h.Kind == hotline.KindInquiry && h.Case == nil && h.Re == nil:
-		if guide.AttackIn(x.signer, x.Around.Owners, view.TrafficOf(x.Body).Rows, x.Hit).ByUs {
+		if guide.AttackIn(x.signer, x.Around.Owners, history.TrafficOf(x.Body).Rows, x.Hit).ByUs {
 			x.list = append(x.list, Caution{Code: WeAreOrigin, Text: x.Text("write.check-we-are-origin"),
 				Next: "hotline warn warns the state that is attacked"})
 		}
@@ -208,9 +208,9 @@ func (x *adviser) addWrongAct() {
 // addsAttackByReader reports whether a follow-up has a new row from a warned state to us. A row
 // from elsewhere may show who steers our host, and is no mistake.
 func (x *adviser) addsAttackByReader() bool {
-	rows := view.TrafficOf(x.Body).Rows
+	rows := history.TrafficOf(x.Body).Rows
 	for _, e := range x.Around.Case.Entries {
-		rows = seq.Without(rows, view.TrafficOf(e.Body).Rows...)
+		rows = seq.Without(rows, history.TrafficOf(e.Body).Rows...)
 	}
 	return slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool {
 		attack := guide.AttackIn(x.signer, x.Around.Owners, []hotline.TrafficRow{row}, nil)
@@ -221,7 +221,7 @@ func (x *adviser) addsAttackByReader() bool {
 // addNotBlocked names the indicators that the reader's exports keep from blocking, because they
 // cover a victim or are spared, and the sources that may be victims.
 func (x *adviser) addNotBlocked() {
-	if view.IncidentFactsOf(x.Body) == nil {
+	if history.IncidentFactsOf(x.Body) == nil {
 		return
 	}
 	var list, bothEnds, spared []string
@@ -278,13 +278,13 @@ func (x *adviser) addNoSourcePort() {
 		return
 	}
 	var sources, traceable []string
-	for _, row := range view.TrafficOf(x.Body).Rows {
+	for _, row := range history.TrafficOf(x.Body).Rows {
 		sources = append(sources, row.Source)
 		if row.SourcePort != 0 || row.Source == "" || strings.Contains(strings.ToUpper(row.Protocol), "ICMP") {
 			traceable = append(traceable, row.Source)
 		}
 	}
-	if facts := view.IncidentFactsOf(x.Body); facts != nil && sources == nil {
+	if facts := history.IncidentFactsOf(x.Body); facts != nil && sources == nil {
 		for _, p := range indicators.Networks(facts.Indicators) {
 			if p.IsSingleIP() {
 				sources = append(sources, p.Addr().String())
@@ -308,7 +308,7 @@ func (x *adviser) addMisdirected() {
 	c := x.Around.Case
 	var uninformed []hotline.Party
 	for _, part := range compose.SplitByAddressees(x.Message) {
-		if !view.TrafficOf(part.Body).HasTargets() {
+		if !history.TrafficOf(part.Body).HasTargets() {
 			uninformed = slices.Concat(uninformed, part.To, part.Notify)
 		}
 	}
@@ -319,7 +319,7 @@ func (x *adviser) addMisdirected() {
 		x.say(Unchecked, "write.check-owners-unknown")
 		return
 	}
-	warned := slices.Concat(x.Header.To, draft.Warned(c, x.Around.Drafts))
+	warned := slices.Concat(x.Header.To, draft.WarnedParties(c, x.Around.Drafts))
 	if len(x.Header.Notify) > 0 {
 		warned = slices.Concat(warned, x.Header.Notify, c.Notified())
 	}
@@ -338,12 +338,12 @@ func (x *adviser) missingSources() (list []string) {
 		return nil
 	}
 	for _, part := range compose.SplitByAddressees(x.Message) {
-		if len(view.TrafficOf(part.Body).Rows) > 0 {
+		if len(history.TrafficOf(part.Body).Rows) > 0 {
 			continue
 		}
 		named, networks := history.Mentions(part.Body)
 		restricted := cmp.Or(compose.KnownOf(x.Message), &history.Known{Case: x.Around.Case}).Restricted(part.To)
-		for _, row := range draft.Observed(x.Around.Case).Rows {
+		for _, row := range draft.ObservedRows(x.Around.Case).Rows {
 			source, err := netip.ParseAddr(row.Source)
 			if err == nil && !slices.Contains(named, source) && !compose.AnyNetworkContains(networks, source) &&
 				restricted.Words[row.Source].Party == "" {
@@ -361,7 +361,7 @@ func (x *adviser) addOvertaken() {
 		told = append(told, e.To...)
 	}
 	if len(sent) > 0 {
-		x.say(Overtaken, "write.overtaken", "id", sent[0].ID.Short(), "time", view.Clock(sent[0].Time),
+		x.say(Overtaken, "write.overtaken", "id", sent[0].ID.Short(), "time", prose.Clock(sent[0].Time),
 			"parties", x.List(hotline.Strings(history.SortedParties(told))))
 	} else if x.Around.Unanswered {
 		x.say(Overtaken, "write.overtaken-unknown")
@@ -392,7 +392,7 @@ func (x *adviser) addQuoted() {
 	const shortest = 4
 	var quoted []string
 	var strictest hotline.TLP
-	text, words := strings.Join(strings.Fields(view.TextOf(x.Body)), " "), history.Words(x.Body)
+	text, words := strings.Join(strings.Fields(history.TextOf(x.Body)), " "), history.Words(x.Body)
 	for _, e := range x.Around.Quotable {
 		if e.Body == nil || e.Label() == 0 || e.Label() >= x.label() || e.IsRaisedHandover(x.Around.Quotable) {
 			continue
@@ -401,7 +401,7 @@ func (x *adviser) addQuoted() {
 		isOther := func(word string) bool { return labels[word] == 0 || history.IsValue(word) }
 		quoted = append(quoted, slices.DeleteFunc(slices.Clone(words), isOther)...)
 		if first := strings.TrimSuffix(codebook.WithoutIsolates(x.format.FirstWords(e.Body)), "…"); len(first) >= shortest &&
-			view.TitleOf(e.Body)+prose.OwnWords(view.TextOf(e.Body)) != "" && strings.Contains(text, first) {
+			history.TitleOf(e.Body)+prose.OwnWords(history.TextOf(e.Body)) != "" && strings.Contains(text, first) {
 			quoted = append(quoted, first)
 		}
 		if len(quoted) > before {
@@ -427,7 +427,7 @@ func (x *adviser) addNoVote() {
 		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
 	} else if x.Around.Re != nil {
 		if q, ok := x.Around.Re.Body.(*hotline.Question); ok && q.Closes <= x.signer.Time() {
-			x.say(NoVote, "write.vote-closed", "time", view.Clock(q.Closes))
+			x.say(NoVote, "write.vote-closed", "time", prose.Clock(q.Closes))
 		}
 	}
 }
@@ -446,7 +446,7 @@ func (x *adviser) mayVote() bool {
 // addOnlyText names the indicators that tools will not recognise. The rules of a sensor are not the
 // officer's to correct.
 func (x *adviser) addOnlyText() {
-	facts := view.IncidentFactsOf(x.Body)
+	facts := history.IncidentFactsOf(x.Body)
 	if facts == nil {
 		return
 	}
@@ -538,7 +538,7 @@ func (x *Part) EarlierReport(s *profile.Profile) error {
 			(len(h.To) == 0 || seq.Overlap(other.To, h.To)) && x.isSameEvent(s, other, body) && !x.includes(other)
 	}
 	found := func(hint string, id hotline.ID, t hotline.Time) error {
-		return fault.Say(fault.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", view.Clock(t))
+		return fault.Say(fault.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", prose.Clock(t))
 	}
 	for _, d := range x.Around.Drafts {
 		if same(&d.Statement.Header, d.Body) {

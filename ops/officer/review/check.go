@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Check is the part of a review that comes before every signature. A nil Check has found nothing.
@@ -32,7 +32,7 @@ type Check struct {
 	missing     []compose.Withholding // withheld, as far as a releaser can tell
 	refusal     error                 // why a draft cannot be released
 	relisted    []string              // values that we have taken back as wrong
-	draft       *view.Draft           // what was checked, if it is a draft
+	draft       *history.Draft        // what was checked, if it is a draft
 	news        []news                // from victims, since a draft was written
 	later       []laterWord
 	relists     bool     // a correction sends a list of sources anew
@@ -109,7 +109,7 @@ func (c *Check) addTo(all *cautions) {
 		all.say(Retracts, "write.check-restates")
 	}
 	if len(c.wrong) > 0 {
-		all.say(Retracts, "attention.corrected-wrong", "values", view.OneLine(strings.Join(c.wrong, ", ")))
+		all.say(Retracts, "attention.corrected-wrong", "values", prose.OneLine(strings.Join(c.wrong, ", ")))
 	}
 	if c.earlier {
 		all.say(Retracts, "write.check-relists-earlier")
@@ -126,7 +126,7 @@ func (c *Check) addTo(all *cautions) {
 		all.say(LeftOut, "write.check-target-lost", "list", quoteSome(targets), "text", example.String())
 	}
 	all.addEach(seq.Map(c.elsewhere, func(e *history.Entry) cautionAbout {
-		to := view.JoinParties(e.To)
+		to := prose.JoinParties(e.To)
 		text := codebook.Sentence(all.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", to))
 		return cautionAbout{Caution{Code: WrongElsewhere, Text: text}, to, e.ID.Short()}
 	}))
@@ -202,7 +202,7 @@ func (c *cautions) addRestricted(code Code, text codebook.Key, next string, list
 }
 
 func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
-	outcome := view.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
+	outcome := history.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
 	sentences := []string{b.Text("write.check-further", "party", string(x.Party), "outcome", outcome)}
 	if x.Ground == "other" {
 		sentences = append(sentences, b.Text("write.check-further-reason"))
@@ -220,19 +220,19 @@ func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
 
 func (x Address) text() string { return x.Addr.String() }
 
-func (x Address) owners() string { return view.JoinParties(x.Owners) }
+func (x Address) owners() string { return prose.JoinParties(x.Owners) }
 
 func quoteSome(values []string) string {
 	var list []string
 	for _, value := range seq.Abridge(values, maxCautioned) {
-		list = append(list, view.Cut(view.OneLine(value), 50))
+		list = append(list, prose.Cut(prose.OneLine(value), 50))
 	}
 	return strings.Join(list, ", ")
 }
 
 // OfMessage compares a message with what is known of it. drafts are those that wait, if it is a
 // follow-up.
-func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
+func OfMessage(m *compose.Message, drafts []history.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
 	if err := cmp.Or(checkStatus(known.Case, m), checkAnswerIsOwed(known.Case, m), checkSubjectStands(known.Case, m)); err != nil {
 		return nil, err
@@ -253,14 +253,14 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Body) {
 	c.found.Compare(known, h, body)
 	if casefile.IsReport(h.Kind) || h.Kind == hotline.KindInquiry {
-		again := draft.TakenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
+		again := draft.ValuesTakenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
 		c.relisted = slices.Compact(slices.Sorted(slices.Values(append(c.relisted, again...))))
 	}
 }
 
 // OfDraft is OfMessage for the officer who releases a draft, whose message is m. For a draft that
 // is out of date it returns an error, and a Check that says so.
-func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []view.Draft) (*Check, error) {
+func OfDraft(s *compose.Composer, m *compose.Message, d *history.Draft, drafts []history.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
 	if err := cmp.Or(draft.CheckTurn(known.Case, d, drafts), draft.CheckListIsWanted(known.Case, d)); err != nil {
 		return Refused(err), err
@@ -271,7 +271,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
 		draft: d, news: newsSince(known.Case.File, d), later: laterWords(known, d)}
 	along := compose.RetractedWith(m)
-	for _, part := range append([]*view.Draft{d}, d.Further...) {
+	for _, part := range append([]*history.Draft{d}, d.Further...) {
 		if draft.RetractsListOf(d, part) {
 			// The releaser is shown only d, so the other part must retract only what goes with it.
 			e := known.Case.Find(*part.Statement.Header.Re)
@@ -337,7 +337,7 @@ func checkSubjectStands(c *history.Case, m *compose.Message) error {
 	}
 	if form.IsFollowUp(m.Kind) && len(unwarned) > 0 {
 		return fault.Say(hotline.CodeNotOwed, "hotline warn "+c.ID.ID.Short()+" warns again; hotline send text says it in your words",
-			"no-standing-alert", "parties", view.JoinParties(unwarned))
+			"no-standing-alert", "parties", prose.JoinParties(unwarned))
 	}
 	return nil
 }
@@ -365,7 +365,7 @@ func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
 
 // waitingReports returns the drafted follow-ups that wait in the case of a new one, for some of its
 // addressees.
-func waitingReports(m *compose.Message, drafts []view.Draft) (ids []hotline.ID) {
+func waitingReports(m *compose.Message, drafts []history.Draft) (ids []hotline.ID) {
 	for _, d := range drafts {
 		if h := &d.Statement.Header; form.IsFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
 			seq.Overlap(h.To, m.To) && !draft.IsRestatement(d.Body) {

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Address is an address in a statement that belongs to a party that does not read it, or not alone.
@@ -104,7 +103,7 @@ func (r *Result) compareValues(k *history.Known, h *hotline.Header, body hotline
 
 func (r *Result) checkAddresses(k *history.Known, readers []hotline.Party, body hotline.Body) {
 	addresses, networks := history.Mentions(body)
-	rows := view.TrafficOf(body).Rows
+	rows := history.TrafficOf(body).Rows
 	sources := k.Case.Sources(rows...)
 	for _, network := range networks {
 		// A network that also holds a source describes the origin of the attack.

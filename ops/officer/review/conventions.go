@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // addOtherConventions names the addresses of a warning or a request that only a state of another
@@ -21,7 +20,7 @@ func (x *adviser) addOtherConventions() {
 	}
 	// ends are the addresses by which the addressees are chosen. An alert may have left some out.
 	note := OtherSources
-	ends := seq.Map(view.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) netip.Addr { return history.Addr(r.Source) })
+	ends := seq.Map(history.TrafficOf(x.Body).Rows, func(r hotline.TrafficRow) netip.Addr { return history.Addr(r.Source) })
 	if isAlert {
 		note, ends = Targets, history.Targets(x.Around.Case.Hit, x.Around.Case.Traffic.Rows)
 	}

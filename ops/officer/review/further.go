@@ -7,9 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // This file compares what we tell a victim with the answers of the states to which we have
@@ -18,7 +16,7 @@ import (
 // FurtherAnswer is a further party's result for a request that we passed on.
 type FurtherAnswer struct {
 	Party hotline.Party
-	view.Outcome
+	history.Outcome
 	Ground string // of a refusal
 	Unsaid bool   // our reply gives another result or ground
 	// Unattributed is set if our reply gives this result, but may not say that it is Party's.
@@ -67,7 +65,7 @@ func repeatsStrictAnswer(k *history.Known, h *hotline.Header, body hotline.Body)
 	if x := casefile.Of(&hotline.Statement{Header: *h}, 0, body); x.SaysStopped() {
 		ours = append(slices.Clip(ours), hotline.Outcome{Request: hotline.RequestStop, Result: hotline.ResultDone})
 	}
-	isRepeated := func(theirs view.Outcome) bool {
+	isRepeated := func(theirs history.Outcome) bool {
 		return slices.ContainsFunc(ours, func(o hotline.Outcome) bool {
 			isSame := o.Result == theirs.Result || o.Result == casefile.PassedBackAs(theirs.Result)
 			return o.Request == theirs.Request && theirs.Result != 0 && isSame
@@ -120,7 +118,7 @@ func (x *adviser) addFurtherOpen() {
 	if known == nil || !ours.SaysStopped() {
 		return
 	}
-	v := profile.Viewpoint(x.signer)
+	v := x.signer.Viewpoint()
 	v.Linked = seq.Map(known.Trail()[1:], func(c *history.Case) *casefile.File { return c.File })
 	for _, a := range known.Case.File.AttacksFor(v, true) {
 		if !a.GoesOn() || !slices.Contains(ours.To, a.Victim) {

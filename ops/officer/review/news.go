@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // news is what a victim has said since a draft was written. The draft would be logged after it, and
@@ -34,7 +33,7 @@ func answersTraffic(h *hotline.Header) bool {
 
 // FreshNews returns a failure if a victim has news for a draft that its review r does not tell.
 // check checks the draft again.
-func FreshNews(r *Review, check func(*view.Draft) (*Check, error)) error {
+func FreshNews(r *Review, check func(*history.Draft) (*Check, error)) error {
 	for _, part := range r.parts {
 		shown := part.Check
 		if shown == nil || shown.draft == nil || !answersTraffic(&part.Header) {
@@ -60,7 +59,7 @@ func (n news) isPartOf(other news) bool {
 }
 
 // newsSince returns the news from each addressee of a draft that answers their traffic.
-func newsSince(f *casefile.File, d *view.Draft) (list []news) {
+func newsSince(f *casefile.File, d *history.Draft) (list []news) {
 	h := &d.Whole().Header
 	if !answersTraffic(h) {
 		return nil
@@ -124,7 +123,7 @@ type laterWord struct {
 // laterWords returns such news since a draft was written. For a request to stop, that is a
 // statement that the traffic has ended or was stopped. For an answer, it is a further state's
 // retraction of its own answer.
-func laterWords(known *history.Known, d *view.Draft) (list []laterWord) {
+func laterWords(known *history.Known, d *history.Draft) (list []laterWord) {
 	h, written := &d.Whole().Header, draft.WrittenAt(d)
 	if slices.Contains(h.Requests, hotline.RequestStop) {
 		for _, to := range h.To {

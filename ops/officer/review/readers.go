@@ -4,7 +4,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // readers returns the sentences that say who may be able to read the content, and when.
@@ -59,9 +59,9 @@ func (x *adviser) whenAssessmentLeaves() string {
 	if detection == nil {
 		return x.Text("write.readers-automatic-undated", "parties", parties)
 	}
-	due := profile.AlertDeadline(s, x.Header.Precedence, detection.Time)
+	due := s.AlertDeadline(x.Header.Precedence, detection.Time)
 	if due <= s.Time() {
 		return x.Text("write.readers-automatic-now", "parties", parties)
 	}
-	return x.Text("write.readers-automatic", "parties", parties, "time", view.Clock(due))
+	return x.Text("write.readers-automatic", "parties", parties, "time", prose.Clock(due))
 }

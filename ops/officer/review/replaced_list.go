@@ -10,8 +10,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Each desk has its own copy of our telephone numbers and networks, and an old copy would undo a
@@ -61,7 +61,7 @@ func (x Replacement) caution(self string) Caution {
 }
 
 func (x Replacement) unchecked(self string) Caution {
-	why := fmt.Sprintf("This list was not compared with the one before: %s.", view.OneLine(x.Err.Error()))
+	why := fmt.Sprintf("This list was not compared with the one before: %s.", prose.OneLine(x.Err.Error()))
 	switch {
 	case len(x.Earlier) == 0:
 		return Caution{Code: Unchecked, Text: why}
@@ -85,7 +85,7 @@ func lastChange(lists []history.SentList) (last history.SentList, before []hotli
 }
 
 func describeReplaced(l history.SentList) string {
-	return fmt.Sprintf("This replaces the list that %s sent at %s.", l.Author, view.Clock(l.Time))
+	return fmt.Sprintf("This replaces the list that %s sent at %s.", l.Author, prose.Clock(l.Time))
 }
 
 func describeEntries(label string, entries []string) string {
@@ -95,7 +95,7 @@ func describeEntries(label string, entries []string) string {
 	if more := len(entries) - maxChanges; more > 0 {
 		entries = append(entries[:maxChanges:maxChanges], fmt.Sprintf("%d more", more))
 	}
-	return " " + label + ": " + view.OneLine(strings.Join(entries, "; ")) + "."
+	return " " + label + ": " + prose.OneLine(strings.Join(entries, "; ")) + "."
 }
 
 // entriesOnlyIn returns the entries of one list that another lacks. Networks are compared by their

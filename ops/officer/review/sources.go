@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // This file compares the sources of a request, and of its list, with the addressees' networks.
@@ -27,7 +27,7 @@ func (x *adviser) addList() {
 	to := x.Header.To
 	if x.ListFile.Err != nil {
 		why, _, _ := fault.Explain(x.ListFile.Err).In(x.Book)
-		x.say(Unchecked, "write.check-list-unread", "parties", view.JoinParties(to), "cause", view.OneLine(why))
+		x.say(Unchecked, "write.check-list-unread", "parties", prose.JoinParties(to), "cause", prose.OneLine(why))
 		return
 	}
 	var foreign []string
@@ -41,7 +41,7 @@ func (x *adviser) addList() {
 		}
 	}
 	if foreign = seq.Unique(foreign); foreign != nil {
-		x.say(ForeignAddress, "write.check-list-foreign", "parties", view.JoinParties(to),
+		x.say(ForeignAddress, "write.check-list-foreign", "parties", prose.JoinParties(to),
 			"count", strconv.Itoa(len(foreign)), "list", quoteSome(foreign))
 	}
 }
@@ -56,7 +56,7 @@ func (x *adviser) addOtherSources() {
 	// Without an addressee's list, any address that nobody lists may well be its own.
 	allList := !slices.ContainsFunc(h.To, func(p hotline.Party) bool { return !owners.HasList(p) })
 	var shared, ours, unlisted []string
-	for _, row := range view.TrafficOf(x.Body).Rows {
+	for _, row := range history.TrafficOf(x.Body).Rows {
 		switch of := owners.Of(history.Addr(row.Source)); {
 		case row.Source == "" || seq.Covers(of, h.To):
 		case seq.Overlap(of, h.To):

@@ -68,7 +68,7 @@ func (x *Index) Find(q Query, skip, limit int, notebooks ...view.Notebook) *view
 		if r.Unreadable {
 			found.Unreadable++
 		}
-		if hasAddress && r.Kind == hotline.KindEvidence && slices.Contains(strings.Split(r.Text, "\n"), sources.FileName) {
+		if hasAddress && r.Kind == hotline.KindEvidence && slices.Contains(strings.Split(r.Text, "\n"), sources.ListFileName) {
 			found.Lists++
 		}
 	}
@@ -215,7 +215,7 @@ func (t *searchTerm) excerpt(r *Record) (view.Excerpt, bool) {
 		if spelling == "" {
 			continue
 		}
-		line := view.OneLine(lines[i])
+		line := prose.OneLine(lines[i])
 		start, end := findFoldedWordRange(line, spelling)
 		if start == end {
 			// The line has the address in defanged form, so show the normalized line instead.
@@ -235,7 +235,7 @@ func (t *searchTerm) excerpt(r *Record) (view.Excerpt, bool) {
 
 // truncateWithEllipsis cuts text to a width, and marks the cut.
 func truncateWithEllipsis(text string, width int) string {
-	if cut := view.Cut(text, width); cut != text {
+	if cut := prose.Cut(text, width); cut != text {
 		return cut + "…"
 	}
 	return text

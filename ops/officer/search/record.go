@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -76,10 +77,10 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	for _, row := range hotline.TrafficOf(body).Rows {
 		r.addObserved(row.First, row.Last)
 	}
-	opening, _, _ := strings.Cut(prose.OwnWords(view.TextOf(body)), "\n")
-	r.Title, r.Opening = view.TitleOf(body), truncateWithEllipsis(view.OneLine(opening), excerptLength)
+	opening, _, _ := strings.Cut(prose.OwnWords(history.TextOf(body)), "\n")
+	r.Title, r.Opening = history.TitleOf(body), truncateWithEllipsis(prose.OneLine(opening), excerptLength)
 	r.setTexts(reflect.ValueOf(body))
-	if f := view.IncidentFactsOf(body); f != nil {
+	if f := history.IncidentFactsOf(body); f != nil {
 		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
 	}
 	return r

@@ -61,7 +61,7 @@ func foldRune(b *strings.Builder, r rune) {
 
 // foldAndRefang folds text and undoes defanging, so that 198.51.100[.]7 reads as an address.
 func foldAndRefang(text string) string {
-	return defang.Undo(strings.Join(strings.Fields(foldCaseAndAccents(text)), " "))
+	return defang.Refang(strings.Join(strings.Fields(foldCaseAndAccents(text)), " "))
 }
 
 // findFoldedWordRange returns the byte range of line that equals word after folding, or an empty

@@ -15,12 +15,12 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
-// Dialogue is a conversation with one officer.
-type Dialogue struct {
+// PasteDialogue is a conversation with one officer.
+type PasteDialogue struct {
 	Book    *codebook.Book
 	Context reading.Context
 	Memory  reading.Memory
@@ -30,7 +30,7 @@ type Dialogue struct {
 
 // Settle adds corrections to a text until no question is left. It leaves a text that cannot be read
 // as it is, for the form to refuse.
-func (d *Dialogue) Settle(text *string) (err error) {
+func (d *PasteDialogue) Settle(text *string) (err error) {
 	for err == nil {
 		switch read, unread := reading.Read(d.Context, *text); {
 		case unread == nil && read.Unassigned != nil:
@@ -48,13 +48,13 @@ func (d *Dialogue) Settle(text *string) (err error) {
 	return err
 }
 
-func (d *Dialogue) assign(text *string, q *assign.Question) error {
+func (d *PasteDialogue) assign(text *string, q *assign.Question) error {
 	b := d.Book
 	why := codebook.Key("write.rows-assign")
 	if q.MayBeProxied() {
 		why = "write.rows-forwarded"
 	}
-	intro := b.Text(why, "line", strconv.Itoa(q.Line)) + " " + view.OneLine(q.Text) + "\n"
+	intro := b.Text(why, "line", strconv.Itoa(q.Line)) + " " + prose.OneLine(q.Text) + "\n"
 	if ready := d.readyAnswers(*text, q); ready != nil {
 		answer, err := d.Ask(intro, append(ready, option("", b.Text("write.pick"))))
 		if err != nil || answer != "" {
@@ -68,7 +68,7 @@ func (d *Dialogue) assign(text *string, q *assign.Question) error {
 		var options []form.Choice
 		for _, x := range q.For(role) {
 			if !slices.Contains(slices.Collect(maps.Values(a)), x.Name) {
-				options = append(options, option(x.Name, view.OneLine(x.String())))
+				options = append(options, option(x.Name, prose.OneLine(x.String())))
 			}
 		}
 		if options == nil {
@@ -85,9 +85,9 @@ func (d *Dialogue) assign(text *string, q *assign.Question) error {
 }
 
 // readyAnswers returns the officer's earlier answer about the same fields, or else the likely one.
-func (d *Dialogue) readyAnswers(text string, q *assign.Question) (list []form.Choice) {
+func (d *PasteDialogue) readyAnswers(text string, q *assign.Question) (list []form.Choice) {
 	if known := d.Memory.Recall(q); known != "" {
-		return []form.Choice{option(known, d.Book.Text("write.rows-as-before")+" "+view.OneLine(known))}
+		return []form.Choice{option(known, d.Book.Text("write.rows-as-before")+" "+prose.OneLine(known))}
 	} else if !q.IsLikely() {
 		return nil
 	}
@@ -104,8 +104,8 @@ func (d *Dialogue) readyAnswers(text string, q *assign.Question) (list []form.Ch
 }
 
 // complete asks for a value that the rows lack, although the text may have it.
-func (d *Dialogue) complete(text *string, p *values.Problem) error {
-	b, args := d.Book, []string{"line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text)}
+func (d *PasteDialogue) complete(text *string, p *values.Problem) error {
+	b, args := d.Book, []string{"line", strconv.Itoa(p.Line), "text", prose.OneLine(p.Text)}
 	if p.Cause == values.PortSide {
 		answer, err := d.Ask(b.Text("write.row-ask-port", args...), []form.Choice{
 			option(correction.PortOfTarget, b.Text("write.role-target")), option(correction.PortOfSource, b.Text("write.role-source")),
@@ -128,7 +128,7 @@ func (d *Dialogue) complete(text *string, p *values.Problem) error {
 	return err
 }
 
-func (d *Dialogue) correct(text *string, row *reading.Row) error {
+func (d *PasteDialogue) correct(text *string, row *reading.Row) error {
 	b, question := d.Book, codebook.Key("write.row-ask")
 	var options []form.Choice
 	switch row.Open.Cause {
@@ -144,7 +144,7 @@ func (d *Dialogue) correct(text *string, row *reading.Row) error {
 	default:
 		question = "write.row-ask-zone"
 	}
-	answer, err := d.Ask(b.Text(question, "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text)), options)
+	answer, err := d.Ask(b.Text(question, "line", strconv.Itoa(row.Line), "text", prose.OneLine(row.Open.Text)), options)
 	if err == nil && options != nil {
 		*text = correction.Correct(*text, answer)
 	} else if err == nil && values.IsZone(answer) {
@@ -154,7 +154,7 @@ func (d *Dialogue) correct(text *string, row *reading.Row) error {
 }
 
 // confirmClaim asks what an address in a mail is.
-func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
+func (d *PasteDialogue) confirmClaim(text *string, row *reading.Row) error {
 	b := d.Book
 	words := func(source, target string) string {
 		switch {
@@ -165,7 +165,7 @@ func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
 		}
 		return source + " -> " + target
 	}
-	line := b.Text("write.flood-line", "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text))
+	line := b.Text("write.flood-line", "line", strconv.Itoa(row.Line), "text", prose.OneLine(row.Open.Text))
 	answer, err := d.Ask(b.Text("write.rows-mail")+"\n"+line, []form.Choice{
 		option(row.Confirm(), words(row.Source, row.Target)), option(row.Swap(), words(row.Target, row.Source)),
 		option(row.Drop(), b.Text("write.row-drop"))})
@@ -177,7 +177,7 @@ func (d *Dialogue) confirmClaim(text *string, row *reading.Row) error {
 
 // ChooseLinks offers the links of a text and their hosts once, and returns those that the officer
 // wants to send as indicators.
-func (d *Dialogue) ChooseLinks(text *string) (chosen []string, _ error) {
+func (d *PasteDialogue) ChooseLinks(text *string) (chosen []string, _ error) {
 	plain, err := strict.Text([]byte(*text))
 	if err != nil || strings.Contains(string(plain), "\n"+correction.LinksOffered) {
 		return nil, nil

@@ -34,12 +34,12 @@ func KeyFinder(docs *ceremony.Documents, from hotline.Party) func(keys.ID) (keys
 	}
 }
 
-// Verify checks the signatures of a statement, and of the assessment that an automatic alert
+// VerifyStatement checks the signatures of a statement, and of the assessment that an automatic alert
 // carries, with the keys of the documents.
-func Verify(docs *ceremony.Documents, st *hotline.Statement) error {
+func VerifyStatement(docs *ceremony.Documents, st *hotline.Statement) error {
 	err := st.Verify(KeyFinder(docs, st.Header.From))
 	if in := st.Carried(); err == nil && in != nil {
-		return Verify(docs, in)
+		return VerifyStatement(docs, in)
 	}
 	return err
 }
@@ -58,7 +58,7 @@ func AuthorName(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, 
 // KeyNamers returns the parties whose recent amendment replaced the root key of a statement's
 // sender without a signature by its former key. They could be posing as that sender.
 func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
-	if docs == nil || h == nil || len(h.Authors) == 0 || lineage.Last(docs.Conventions, h.From).Version == 0 {
+	if docs == nil || h == nil || len(h.Authors) == 0 || lineage.LastReplacement(docs.Conventions, h.From).Version == 0 {
 		return nil
 	}
 	directory := docs.Directory(h.From)
@@ -72,7 +72,7 @@ func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
 	if directory == nil {
 		return nil
 	}
-	r := lineage.OfDirectory(docs.Conventions, directory)
+	r := lineage.ReplacementOfDirectory(docs.Conventions, directory)
 	if r.Version <= docs.LongKnown[h.From] {
 		return nil
 	}
@@ -85,7 +85,7 @@ const Verified = "verified"
 // VerificationText returns the constant text [Verified] if a statement's signatures are valid, and
 // otherwise the error message.
 func VerificationText(docs *ceremony.Documents, st *hotline.Statement) string {
-	if err := Verify(docs, st); err != nil {
+	if err := VerifyStatement(docs, st); err != nil {
 		return err.Error()
 	}
 	return Verified

@@ -28,7 +28,7 @@ func keepsItsEntry(it worklist.Item) bool {
 // isSharedWait reports whether an item is the wait for one of several states about one statement.
 func isSharedWait(l *worklist.List, it worklist.Item) bool {
 	isWait := func(x worklist.Item) bool {
-		return x.Kind == worklist.Task && x.Section == worklist.Waiting && x.Task.Count <= 1 && x.Task.Header != nil
+		return x.Kind == worklist.TaskItem && x.Section == worklist.WaitingSection && x.Task.Count <= 1 && x.Task.Header != nil
 	}
 	return isWait(it) && !keepsItsEntry(it) && slices.ContainsFunc(l.Items, func(x worklist.Item) bool {
 		return isWait(x) && x.Task.Subject == it.Task.Subject && x.Task.Peer != it.Task.Peer
@@ -61,7 +61,7 @@ func (s *Situation) fit(it worklist.Item) int {
 		return 0
 	case !s.IsAttack() && s.Business().Task.Subject == t.Subject:
 		return 3
-	case !isInCase, !s.IsAttack() && it.Kind == worklist.Business:
+	case !isInCase, !s.IsAttack() && it.Kind == worklist.BusinessItem:
 		return 0
 	case slices.ContainsFunc(s.Rows, isWithPeer):
 		return 2
@@ -72,7 +72,7 @@ func (s *Situation) fit(it worklist.Item) int {
 // addTasks adds what our party must do, whichever officer does it.
 func (s *Situation) addTasks() {
 	for _, it := range s.items {
-		if it.Section != worklist.Waiting && s.allows(it.TLP) {
+		if it.Section != worklist.WaitingSection && s.allows(it.TLP) {
 			s.Tasks = append(s.Tasks, it)
 		}
 	}
@@ -89,7 +89,7 @@ type Wait struct {
 func (s *Situation) addWaits() {
 	for _, it := range s.items {
 		t := it.Task
-		if it.Section != worklist.Waiting || it.Kind == worklist.Business || s.showsWait(t) || !s.allows(it.TLP) {
+		if it.Section != worklist.WaitingSection || it.Kind == worklist.BusinessItem || s.showsWait(t) || !s.allows(it.TLP) {
 			continue
 		}
 		isAlike := func(w Wait) bool {

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -159,10 +160,12 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 	})
 	c.Partial = len(lists) < len(a.Lists)
 	if newest := sources.NewestRound(f, lists); newest != nil {
-		c.Count, c.Pairs = sources.Number(view.TrafficOf(newest.Body))
+		c.Count, c.Pairs = sources.SourceCount(history.TrafficOf(newest.Body))
 		first := slices.MinFunc(sources.Rounds(f, lists),
-			func(x, y *casefile.Statement) int { return cmp.Compare(sources.LastSeen(f, x), sources.LastSeen(f, y)) })
-		if count, _ := sources.Number(view.TrafficOf(first.Body)); count != c.Count {
+			func(x, y *casefile.Statement) int {
+				return cmp.Compare(sources.LastTraffic(f, x), sources.LastTraffic(f, y))
+			})
+		if count, _ := sources.SourceCount(history.TrafficOf(first.Body)); count != c.Count {
 			c.First = count
 		}
 		return c
@@ -172,8 +175,8 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 		for _, source := range casefile.Listed(x.Body) {
 			named[source] = true
 		}
-		if t := view.TrafficOf(x.Body); t.Omitted > 0 {
-			count, arePairs := sources.Number(t)
+		if t := history.TrafficOf(x.Body); t.Omitted > 0 {
+			count, arePairs := sources.SourceCount(t)
 			c.Count, c.Pairs = max(c.Count, count), arePairs
 		}
 	}
@@ -199,7 +202,7 @@ func (s *Situation) addDeadlines(l *Line) {
 		case d.Peer == "":
 			s.Deadlines = append(s.Deadlines, x)
 			continue
-		case cannotAnswer && view.WhoOwes(d.Class) == view.Theirs:
+		case cannotAnswer && history.WhoOwes(d.Class) == history.OwedByThem:
 			continue
 		case d.Class != hotline.DutyAwait || subject == nil:
 		case subject == l.Attack.Began:
@@ -221,7 +224,7 @@ func (s *Situation) hasTask(d *desk.DutyView) bool {
 // firstOfEachKind sorts some deadlines, keeps the earliest of each duty, and sets Follows.
 func firstOfEachKind(all []Deadline) (list []Deadline) {
 	slices.SortStableFunc(all, func(x, y Deadline) int { return cmp.Compare(x.Due, y.Due) })
-	reportsSeen := map[view.Side]bool{}
+	reportsSeen := map[history.Side]bool{}
 	for _, d := range all {
 		n := slices.IndexFunc(list, func(x Deadline) bool { return x.Duty == d.Duty })
 		if n >= 0 && list[n].Seat != d.Seat {
@@ -229,8 +232,8 @@ func firstOfEachKind(all []Deadline) (list []Deadline) {
 		}
 		switch {
 		case n < 0 && slices.Contains(casefile.ReportDuties, d.Duty):
-			d.Follows = reportsSeen[view.WhoOwes(d.Duty)]
-			reportsSeen[view.WhoOwes(d.Duty)] = true
+			d.Follows = reportsSeen[history.WhoOwes(d.Duty)]
+			reportsSeen[history.WhoOwes(d.Duty)] = true
 			list = append(list, d)
 		case n < 0:
 			list = append(list, d)
@@ -246,7 +249,7 @@ func (l *Line) Refuses() bool { return l.Attack.WordOf(l.State).Answer == casefi
 
 // IsLate reports whether the state has missed a deadline that is still open.
 func (l *Line) IsLate(now hotline.Time) bool {
-	return slices.ContainsFunc(l.Deadlines, func(d Deadline) bool { return view.WhoOwes(d.Duty) == view.Theirs && d.Due < now })
+	return slices.ContainsFunc(l.Deadlines, func(d Deadline) bool { return history.WhoOwes(d.Duty) == history.OwedByThem && d.Due < now })
 }
 
 // rank sorts the gravest line first. On a trail, the victim stays before the further states.

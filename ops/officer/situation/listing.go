@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -114,7 +115,7 @@ func listedOf(s *Situation) listed {
 		x.Kind = "flood"
 	}
 	if s.IsAttack() {
-		x.Title = view.TitleOf(s.Rows[0].Body)
+		x.Title = history.TitleOf(s.Rows[0].Body)
 	}
 	for _, m := range s.Matters {
 		x.Matters = append(x.Matters, listedMatter{m.Header.Kind, m.ID, m.Header.From, m.Label, seq.Map(m.Answers, listedAnswerOf)})
@@ -141,7 +142,7 @@ func listedSayingOf(x Saying) listedSaying {
 
 var attendances = map[codebook.Key]string{prose.TakesPart: "take-part", prose.DoesNotAttend: "not-take-part", prose.AnotherTime: "another-time"}
 
-func listedAnswerOf(a business.Answer) listedAnswer {
+func listedAnswerOf(a business.BusinessAnswer) listedAnswer {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	return listedAnswer{a.Party, a.ID, a.Disposition, attendances[phrase], a.IsRetraction, a.HasLeft}
 }

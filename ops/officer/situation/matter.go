@@ -15,7 +15,7 @@ import (
 // Matter is a request for help, a call for consultations, a vote, a notice or the like, with what
 // each state has answered.
 type Matter struct {
-	*business.Row
+	*business.BusinessRow
 	ID    hotline.ID
 	At    hotline.Time
 	Label hotline.TLP    // of the statement and its answers
@@ -24,8 +24,8 @@ type Matter struct {
 
 func newMatter(it worklist.Item) *Matter {
 	t := it.Task
-	row := cmp.Or(t.Business, &business.Row{Header: t.Header, Body: t.Body})
-	return &Matter{Row: row, ID: t.Subject, At: t.Opened, Label: labelOf(it.TLP), Item: &it}
+	row := cmp.Or(t.Business, &business.BusinessRow{Header: t.Header, Body: t.Body})
+	return &Matter{BusinessRow: row, ID: t.Subject, At: t.Opened, Label: labelOf(it.TLP), Item: &it}
 }
 
 // addMatters adds the open business in the cases of an attack. It also adds the newest request for
@@ -36,7 +36,7 @@ func (s *Situation) addMatters() {
 	}
 	var all []*Matter
 	for _, it := range s.items {
-		if it.Kind == worklist.Business {
+		if it.Kind == worklist.BusinessItem {
 			all = append(all, newMatter(it))
 		}
 	}
@@ -72,7 +72,7 @@ func newestRequests(f *casefile.File, self hotline.Party) [][]*casefile.Request 
 func matterOf(f *casefile.File, requests []*casefile.Request) *Matter {
 	x := requests[0].Statement
 	m := &Matter{ID: x.ID, At: x.Time, Label: labelOf(x.TLP),
-		Row: &business.Row{Header: &hotline.Header{Kind: x.Kind, From: x.From, To: x.To}, Body: x.Body}}
+		BusinessRow: &business.BusinessRow{Header: &hotline.Header{Kind: x.Kind, From: x.From, To: x.To}, Body: x.Body}}
 	for _, q := range requests {
 		a := business.AnswerTo(f, q)
 		m.Answers, m.Label = append(m.Answers, a), hotline.StrictestTLP(m.Label, a.Label)
@@ -82,17 +82,17 @@ func matterOf(f *casefile.File, requests []*casefile.Request) *Matter {
 
 // tells reports whether a statement is the matter's own, or one of its answers.
 func (m *Matter) tells(id hotline.ID) bool {
-	return m.ID == id || slices.ContainsFunc(m.Answers, func(a business.Answer) bool { return a.ID == id })
+	return m.ID == id || slices.ContainsFunc(m.Answers, func(a business.BusinessAnswer) bool { return a.ID == id })
 }
 
 func (m *Matter) hasNewerAnswer(than *Matter) bool {
-	return slices.ContainsFunc(m.Answers, func(a business.Answer) bool { return !a.ID.IsZero() && !than.tells(a.ID) })
+	return slices.ContainsFunc(m.Answers, func(a business.BusinessAnswer) bool { return !a.ID.IsZero() && !than.tells(a.ID) })
 }
 
 // awaits reports whether a task is the wait for a state's answer to the matter. After an interim
 // answer, that answer is the task's subject.
 func (m *Matter) awaits(t *view.Task) bool {
-	isAsked := slices.ContainsFunc(m.Answers, func(a business.Answer) bool { return a.Party == t.Peer })
+	isAsked := slices.ContainsFunc(m.Answers, func(a business.BusinessAnswer) bool { return a.Party == t.Peer })
 	return t.Class.AwaitsReport() && isAsked && m.tells(t.Subject)
 }
 

@@ -18,7 +18,7 @@ func (w *Writer) announcements(s *Situation) []string {
 	for _, l := range s.Lines {
 		for _, x := range l.Attack.Lists {
 			if l.Attack.Victim == s.list.Self() && labelOf(x.TLP) >= s.Label {
-				traffic := view.TrafficOf(x.Body)
+				traffic := history.TrafficOf(x.Body)
 				rows, a.IsSample = append(rows, traffic.Rows...), a.IsSample || traffic.Omitted > 0
 			}
 		}
@@ -34,5 +34,5 @@ func (w *Writer) announcements(s *Situation) []string {
 			a.Notices = append(a.Notices, *n)
 		}
 	}
-	return seq.Map(a.Remarks(w.Formatter, s.Label), func(r history.Remark) string { return r.Text })
+	return seq.Map(view.NoticeRemarks(w.Formatter, &a, s.Label), func(r view.NoticeRemark) string { return r.Text })
 }

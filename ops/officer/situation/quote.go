@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -20,7 +21,7 @@ const (
 func Shorten(quoted string) string {
 	quoted = strings.Join(strings.Fields(quoted), " ")
 	text := codebook.WithoutIsolates(quoted)
-	cut := len(view.Cut(text, quotationColumns))
+	cut := len(prose.Cut(text, quotationColumns))
 	if cut == len(text) {
 		return quoted
 	}

@@ -26,7 +26,7 @@ func (s *Situation) Redacted(ceiling hotline.TLP) *Situation {
 		return &whole
 	}
 	isStricter := func(x *casefile.Statement) bool { return x != nil && labelOf(x.TLP) < ceiling }
-	isStricterTask := func(it worklist.Item) bool { return it.Kind != worklist.Business && labelOf(it.TLP) < ceiling }
+	isStricterTask := func(it worklist.Item) bool { return it.Kind != worklist.BusinessItem && labelOf(it.TLP) < ceiling }
 	whole.items = slices.DeleteFunc(slices.Clone(s.items), isStricterTask)
 	whole.Rows = nil
 	for _, a := range s.Rows {

@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Saying is one thing that a state has said. It has only what a code or a fixed phrase says, and
@@ -41,7 +41,7 @@ func (x *Saying) Quote() Quote {
 	if st == nil || x.isRemark() && st.Kind != hotline.KindRetract {
 		return Quote{}
 	}
-	text := prose.WordsBeyondCodes(st, view.TextOf(st.Body), view.LanguageOf(st.Body))
+	text := prose.WordsBeyondCodes(st, history.TextOf(st.Body), history.LanguageOf(st.Body))
 	isTold := text == casefile.PhraseStopped && st.SaysStopped() || st.Says() != 0 && text == casefile.Phrase(st.Says())
 	if x.IsWord && isTold {
 		text = ""
@@ -149,7 +149,7 @@ func messageOf(f *casefile.File, st *casefile.Statement) Saying {
 
 // answersMatter reports whether a state's newest answer is about consultations or help. It stands
 // only with its request, or it would pass for the answer to a later one.
-func answersMatter(last *answers.Last) bool {
+func answersMatter(last *answers.LastAnswer) bool {
 	return last.Answer != nil && last.Request != nil &&
 		(last.Request.Kind == hotline.KindConsult || last.Request.Kind == hotline.KindAssistanceRequest)
 }
@@ -201,7 +201,7 @@ func (s *Situation) addSayings(l *Line) {
 	}
 	// The row has none of our messages. Without this one, the next shift would read that we have
 	// said nothing, or would miss what we have told the state.
-	ours := answers.Between(l.Row.File, self, l.State).Message
+	ours := answers.LastAnswerBetween(l.Row.File, self, l.State).Message
 	if ours != nil && a.Holds(ours) && (ours.Kind == hotline.KindText || l.We == nil) {
 		add(messageOf(l.Row.File, ours))
 	}
@@ -311,7 +311,7 @@ func assessedActor(side hotline.Party, a *casefile.Attack) (since *casefile.Stat
 		if x.From != side {
 			continue
 		}
-		if facts := view.FactsOf(x.Body); facts != nil && facts.Actor != 0 && facts.Actor != actor {
+		if facts := history.FactsOf(x.Body); facts != nil && facts.Actor != 0 && facts.Actor != actor {
 			since, actor = x, facts.Actor
 		}
 	}

@@ -85,7 +85,7 @@ func OfReport(r *view.Report) (*worklist.List, *Board) {
 			rows = append(rows, c.Rows...)
 		}
 	}
-	l := worklist.New(&r.Open, &r.Status, r.Made)
+	l := worklist.NewList(&r.Open, &r.Status, r.Made)
 	return l, Of(l, rows)
 }
 
@@ -96,7 +96,7 @@ func Of(l *worklist.List, rows []view.Attack) *Board {
 		b.Situations = append(b.Situations, newAttack(l, group))
 	}
 	for _, it := range l.Items {
-		if it.Kind == worklist.Business && b.holderOf(it, true) == nil {
+		if it.Kind == worklist.BusinessItem && b.holderOf(it, true) == nil {
 			b.Situations = append(b.Situations, newBusiness(l, it))
 		}
 	}
@@ -107,7 +107,7 @@ func Of(l *worklist.List, rows []view.Attack) *Board {
 	}
 	for _, it := range l.Items {
 		switch s := b.holderOf(it, false); {
-		case it.Kind == worklist.Attack:
+		case it.Kind == worklist.AttackItem:
 		case s != nil:
 			s.items = append(s.items, it)
 		default:
@@ -188,7 +188,7 @@ func newAttack(l *worklist.List, rows []*view.Attack) *Situation {
 
 func newBusiness(l *worklist.List, it worklist.Item) *Situation {
 	s := &Situation{list: l, Status: it.Status, Precedence: it.Precedence}
-	if it.Section == worklist.Waiting && l.ActBy(it.Task) == 0 {
+	if it.Section == worklist.WaitingSection && l.ActBy(it.Task) == 0 {
 		s.Precedence = 0 // or a party could push its notices before all others
 	}
 	if it.Case != nil {
@@ -229,7 +229,7 @@ func (s *Situation) Tells(id hotline.ID) bool {
 
 // fill works out all that follows from the rows and the items.
 func (s *Situation) fill() {
-	s.Section = worklist.Waiting
+	s.Section = worklist.WaitingSection
 	if !s.IsAttack() {
 		s.Section = s.Business().Section
 	}
@@ -242,9 +242,9 @@ func (s *Situation) fill() {
 	s.ActBy = s.firstDeadline()
 	hasTurn := slices.ContainsFunc(s.Lines, func(l *Line) bool { return l.Turn == Ours })
 	// We do not wait in an attack in which we owe an answer, even if that can take days.
-	owes := func(it worklist.Item) bool { return it.Section == worklist.Ours || s.IsAttack() }
+	owes := func(it worklist.Item) bool { return it.Section == worklist.OursSection || s.IsAttack() }
 	if hasTurn || slices.ContainsFunc(s.Tasks, owes) {
-		s.Section = worklist.Ours
+		s.Section = worklist.OursSection
 	}
 }
 
@@ -279,7 +279,7 @@ func (s *Situation) firstDeadline() (first hotline.Time) {
 	}
 	for _, it := range s.items {
 		// The business itself counts, and not the waits for its acknowledgement.
-		if s.IsAttack() || it.Kind == worklist.Business {
+		if s.IsAttack() || it.Kind == worklist.BusinessItem {
 			note(s.list.ActBy(it.Task))
 		}
 	}
@@ -296,7 +296,7 @@ func Compare(x, y *Situation) int {
 
 func (s *Situation) rank() int {
 	hasEnded := s.IsAttack() && !s.GoesOn()
-	rests := !s.IsAttack() && s.Section == worklist.Waiting && s.ActBy == 0
+	rests := !s.IsAttack() && s.Section == worklist.WaitingSection && s.ActBy == 0
 	return slices.Index([]bool{s.LifeAtRisk, !s.IsCalm() && !hasEnded && !rests, s.IsCalm(), hasEnded, rests}, true)
 }
 

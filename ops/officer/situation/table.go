@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Row is one row of the table: a state, or several that stand alike.
@@ -202,7 +202,7 @@ func (w *Writer) cell(s *Situation, alike []*Line, of func(*Line) []Saying) (not
 
 // quoteInLine leaves out the words that the title has already, and ours where a code tells them.
 func (w *Writer) quoteInLine(s *Situation, l *Line, x *Saying) []Quotation {
-	isTitle := x.Statement != nil && x.Statement.ID == l.Row.Subject && view.TitleOf(x.Statement.Body) == ""
+	isTitle := x.Statement != nil && x.Statement.ID == l.Row.Subject && history.TitleOf(x.Statement.Body) == ""
 	isOurs := x.From != l.State && x.IsWord && x.Former == nil
 	if isTitle || isOurs || w.Terse {
 		return nil
@@ -249,7 +249,7 @@ func (w *Writer) saying(s *Situation, x *Saying) Note {
 		n.Details = append(n.Details, w.Text("situation.before", "nature", prose.NatureName(w.Book, x.Former.Claim.Nature)))
 	}
 	if n.Quotes != nil && !x.IsWord { // a message of fixed phrases
-		if meaning := prose.Translate(w.Book, x.Quote().Text, view.LanguageOf(x.Statement.Body)); meaning != "" {
+		if meaning := prose.Translate(w.Book, x.Quote().Text, history.LanguageOf(x.Statement.Body)); meaning != "" {
 			n.Details = append(n.Details, Shorten(meaning))
 		}
 	}
@@ -308,7 +308,7 @@ func (w *Writer) next(alike []*Line) (notes []Note) {
 func (w *Writer) deadlines(list []Deadline) (notes []Note) {
 	for _, d := range list {
 		if !d.Follows || w.AllReports {
-			notes = append(notes, Note{Code: d.Duty.String(), Due: d.Due, IsOurs: view.WhoOwes(d.Duty) == view.Ours,
+			notes = append(notes, Note{Code: d.Duty.String(), Due: d.Due, IsOurs: history.WhoOwes(d.Duty) == history.OwedByUs,
 				Text: w.Text(codebook.Key("situation.due-"+cmp.Or(d.Of, d.Duty.String()))) + w.DutySeatSuffix(d.Seat)})
 		}
 	}

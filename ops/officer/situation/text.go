@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -92,10 +93,10 @@ func (w *Writer) Write(s *Situation) *Text {
 	} else {
 		m := s.Matters[0]
 		t.Title = m.Name(w.Formatter)
-		if m.Item.Kind != worklist.Business {
+		if m.Item.Kind != worklist.BusinessItem {
 			t.Title = w.Headline(m.Header, m.Body, s.list.Self())
 		}
-		t.Words = shortWords(cmp.Or(view.TitleOf(m.Body), view.TextOf(m.Body)))
+		t.Words = shortWords(cmp.Or(history.TitleOf(m.Body), history.TextOf(m.Body)))
 	}
 	for _, m := range s.Matters {
 		t.addPart(w.matter(s, m))
@@ -145,7 +146,7 @@ func (w *Writer) addHeading(t *Text) {
 // TitleOfFlood names a flood by one of its requests. The first source of that request would be no
 // name for all of them.
 func TitleOfFlood(f *view.Formatter, request hotline.Body, states int) string {
-	return cmp.Or(view.TitleOf(request), f.Text("console.attack-card", "count", strconv.Itoa(states)))
+	return cmp.Or(history.TitleOf(request), f.Text("console.attack-card", "count", strconv.Itoa(states)))
 }
 
 // maxRemarks limits the remarks below a table, since each state of a flood may have some.
@@ -210,13 +211,13 @@ func (w *Writer) matter(s *Situation, m *Matter) (p Part) {
 		p.Heading = w.Text(cmp.Or(headings[m.Header.Kind], "situation.other"))
 		p.Notes = []Note{{Text: m.Name(w.Formatter), At: m.At}}
 		if m.Header.From != s.list.Self() || m.Count != nil { // we know what we have asked
-			p.Notes[0].Quotes = w.quote(s, Quote{view.TextOf(m.Body), m.Label})
+			p.Notes[0].Quotes = w.quote(s, Quote{history.TextOf(m.Body), m.Label})
 		}
 	}
 	for n, line := range m.Lines(w.Formatter) {
 		switch last := len(p.Notes) - 1; {
 		case line.IsDeadline:
-			if m.Item.Section == worklist.Waiting { // or else our task has that deadline
+			if m.Item.Section == worklist.WaitingSection { // or else our task has that deadline
 				p.Notes = append(p.Notes, Note{Text: w.Text("situation.closes"), Due: m.Count.Closes})
 			}
 		case line.Answer != nil:
@@ -235,7 +236,7 @@ func (w *Writer) matter(s *Situation, m *Matter) (p Part) {
 }
 
 // answer words a line that tells a state's answer to a matter, or names who has given none.
-func (w *Writer) answer(s *Situation, m *Matter, line business.Line) Note {
+func (w *Writer) answer(s *Situation, m *Matter, line business.BusinessLine) Note {
 	a := line.Answer
 	n := Note{Text: line.Text, Due: s.dueFrom(m, a.Party)}
 	if !a.ID.IsZero() {
@@ -277,17 +278,17 @@ func (w *Writer) wait(x Wait) Note {
 func (w *Writer) task(s *Situation, it *worklist.Item) Todo {
 	t := it.Task
 	x := Todo{Item: it, Note: Note{Text: w.TaskName(t), Due: t.Deadline, IsOurs: true}}
-	if it.Kind == worklist.Business && t.Header.Kind == hotline.KindAdmission {
+	if it.Kind == worklist.BusinessItem && t.Header.Kind == hotline.KindAdmission {
 		x.Text = w.Text("write.does-finding")
 	}
 	if t.Count > 1 {
 		x.Text += " " + w.Isolate("×"+strconv.FormatUint(t.Count, 10))
 	}
-	if it.Section == worklist.Colleague {
+	if it.Section == worklist.ColleagueSection {
 		x.Text = w.Text("console.wait-colleague", "duty", x.Text)
 	}
 	if !s.isMatter(t.Subject) {
-		x.Quotes = w.quote(s, Quote{view.TextOf(t.Body), labelOf(it.TLP)})
+		x.Quotes = w.quote(s, Quote{history.TextOf(t.Body), labelOf(it.TLP)})
 	}
 	return x
 }
@@ -301,7 +302,7 @@ func (w *Writer) quote(s *Situation, q Quote) []Quotation {
 }
 
 // shortWords makes a text of another party fit for a list. The conversation has all of it.
-func shortWords(text string) string { return codebook.WithoutIsolates(Shorten(view.OneLine(text))) }
+func shortWords(text string) string { return codebook.WithoutIsolates(Shorten(prose.OneLine(text))) }
 
 // maxNamed is the most states that a list gives by name. A longer one has their codes.
 const maxNamed = 12

@@ -11,14 +11,14 @@ import (
 // FloodSpan is how long after the first round of a flood a further state can join it.
 const FloodSpan hotline.Time = 30 * 24 * 3600_000
 
-// Topic is what all rounds of a flood have in common, beside a target.
-type Topic struct {
+// FloodTopic is what all rounds of a flood have in common, beside a target.
+type FloodTopic struct {
 	Status hotline.Status
 	Title  string
 }
 
-// Opened is a case that we have opened with a request.
-type Opened struct {
+// OpenedCase is a case that we have opened with a request.
+type OpenedCase struct {
 	File *casefile.File
 	// Body and Title are those of that request. If Body is nil, the other requests of its act
 	// decide.
@@ -28,7 +28,7 @@ type Opened struct {
 
 // flood holds the cases of one act, and then those of the later acts that join it.
 type flood struct {
-	Topic
+	FloodTopic
 	issued  hotline.Time // of the first act
 	targets map[string]bool
 	cases   []*casefile.File
@@ -36,7 +36,7 @@ type flood struct {
 
 // Floods finds the floods whose cases were opened in several rounds. It gives each of their cases
 // the time at which the first round was issued.
-func Floods(all []Opened, self hotline.Party) map[hotline.CaseID]hotline.Time {
+func Floods(all []OpenedCase, self hotline.Party) map[hotline.CaseID]hotline.Time {
 	var floods []*flood
 	began := map[hotline.CaseID]hotline.Time{}
 	for _, act := range actsOf(all, self) {
@@ -61,7 +61,7 @@ func Floods(all []Opened, self hotline.Party) map[hotline.CaseID]hotline.Time {
 }
 
 // actsOf groups the cases that rounds have opened by their time of issue, the oldest first.
-func actsOf(all []Opened, self hotline.Party) (acts []*flood) {
+func actsOf(all []OpenedCase, self hotline.Party) (acts []*flood) {
 	byTime := map[hotline.Time]*flood{}
 	for _, c := range all {
 		issued := c.File.Batch(self).Issued
@@ -76,7 +76,7 @@ func actsOf(all []Opened, self hotline.Party) (acts []*flood) {
 		if c.Body == nil {
 			continue
 		}
-		act.Topic = Topic{c.File.Opening().Status, c.Title}
+		act.FloodTopic = FloodTopic{c.File.Opening().Status, c.Title}
 		for _, row := range hotline.TrafficOf(c.Body).Rows {
 			act.targets[row.Target] = true
 		}
@@ -88,7 +88,7 @@ func actsOf(all []Opened, self hotline.Party) (acts []*flood) {
 }
 
 func (f *flood) hasMatterOf(act *flood) bool {
-	if f.Topic != act.Topic || act.issued-f.issued > FloodSpan {
+	if f.FloodTopic != act.FloodTopic || act.issued-f.issued > FloodSpan {
 		return false
 	}
 	for target := range act.targets {

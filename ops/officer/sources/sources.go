@@ -13,13 +13,13 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// FileName is the name of the file of every list. It is signed, so it never changes.
-const FileName = "hotline-sources.csv"
+// ListFileName is the name of the file of every list. It is signed, so it never changes.
+const ListFileName = "hotline-sources.csv"
 
-// IsList reports whether a statement is a list. Its Re names the statement that has the sample.
-func IsList(h *hotline.Header, body hotline.Body) bool {
+// IsSourceList reports whether a statement is a list. Its Re names the statement that has the sample.
+func IsSourceList(h *hotline.Header, body hotline.Body) bool {
 	e, ok := body.(*hotline.Evidence)
-	return ok && h.Re != nil && e.File != nil && e.File.Name == FileName && e.File.Sealed != nil
+	return ok && h.Re != nil && e.File != nil && e.File.Name == ListFileName && e.File.Sealed != nil
 }
 
 // IsRound reports whether a body tells one state of its sources in a flood: in a request, or in our
@@ -44,24 +44,26 @@ func IsRound(body hotline.Body) bool {
 
 // IsOfFlood reports whether a statement is a round or a list. Only such drafts are released
 // together. The same author and time prove nothing, since a script can draft many requests at once.
-func IsOfFlood(h *hotline.Header, body hotline.Body) bool { return IsList(h, body) || IsRound(body) }
+func IsOfFlood(h *hotline.Header, body hotline.Body) bool {
+	return IsSourceList(h, body) || IsRound(body)
+}
 
-// Size says how many sources a round reports, with those that are only in its list. It returns ""
+// FloodSize says how many sources a round reports, with those that are only in its list. It returns ""
 // unless body is a round that has only a sample.
-func Size(b *codebook.Book, body hotline.Body) string {
+func FloodSize(b *codebook.Book, body hotline.Body) string {
 	t := hotline.TrafficOf(body)
 	if t.Omitted == 0 || len(t.Rows) == 0 || !IsRound(body) {
 		return ""
 	}
-	return Count(b, t)
+	return SourceCountText(b, t)
 }
 
 // maxTargets is how many targets a summary names.
 const maxTargets = 3
 
-// Summary is Size with the attacked addresses, for a screen that folds the sample's rows away.
-func Summary(b *codebook.Book, body hotline.Body) string {
-	size := Size(b, body)
+// FloodSummary is FloodSize with the attacked addresses, for a screen that folds the sample's rows away.
+func FloodSummary(b *codebook.Book, body hotline.Body) string {
+	size := FloodSize(b, body)
 	var targets []string
 	for _, row := range hotline.TrafficOf(body).Rows {
 		if target := b.Isolate(row.Target); row.Target != "" && !slices.Contains(targets, target) {
@@ -77,28 +79,28 @@ func Summary(b *codebook.Book, body hotline.Body) string {
 	return size + " · " + b.Text("write.flood-targets", "list", strings.Join(targets, ", "))
 }
 
-// Count says how many sources the traffic of a round has, whether or not it is a sample.
-func Count(b *codebook.Book, t hotline.Traffic) string {
-	count, arePairs := Number(t)
+// SourceCountText says how many sources the traffic of a round has, whether or not it is a sample.
+func SourceCountText(b *codebook.Book, t hotline.Traffic) string {
+	count, arePairs := SourceCount(t)
 	if arePairs {
 		return b.Say("sample-pairs", "count", strconv.FormatUint(count, 10))
 	}
 	return b.Say("sample-sources", "count", strconv.FormatUint(count, 10))
 }
 
-// Number returns the number that Count gives. With several targets, that counts pairs of source and
+// SourceCount returns the number that SourceCountText gives. With several targets, that counts pairs of source and
 // target.
-func Number(t hotline.Traffic) (count uint64, arePairs bool) {
+func SourceCount(t hotline.Traffic) (count uint64, arePairs bool) {
 	isOtherTarget := func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }
 	return uint64(len(t.Rows)) + t.Omitted, slices.ContainsFunc(t.Rows, isOtherTarget)
 }
 
-// LastSeen returns the time of the newest traffic that a statement of a case reports. Rounds are
+// LastTraffic returns the time of the newest traffic that a statement of a case reports. Rounds are
 // ordered by it, because the correction of an old round is signed after the newer ones.
 //
 // The sample of a correction may have rows of any round with the same sources. So a correction has
 // the time of the statements that it replaces.
-func LastSeen(f *casefile.File, x *casefile.Statement) (last hotline.Time) {
+func LastTraffic(f *casefile.File, x *casefile.Statement) (last hotline.Time) {
 	for _, original := range f.Statements {
 		isCorrection := func(c *casefile.Correction) bool { return c.Main == original }
 		if original != x && f.Current(original) != x || slices.ContainsFunc(f.Corrections(), isCorrection) {
@@ -120,9 +122,9 @@ func Rounds(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
 	})
 }
 
-// Requests returns the requests with which the author of x has asked its addressees to stop a
+// FloodRequests returns the requests with which the author of x has asked its addressees to stop a
 // flood, also retracted ones. It returns none if x is not in the case of a flood.
-func Requests(f *casefile.File, x *casefile.Statement) (requests []*casefile.Statement) {
+func FloodRequests(f *casefile.File, x *casefile.Statement) (requests []*casefile.Statement) {
 	isFlood := false
 	for _, y := range f.Statements {
 		if y.From != x.From || !slices.Equal(y.To, x.To) {
@@ -150,7 +152,7 @@ func IsTakenBack(f *casefile.File, x *casefile.Statement) bool {
 		return false
 	}
 	isOlder := false
-	for _, request := range Requests(f, x) {
+	for _, request := range FloodRequests(f, x) {
 		by := f.Retraction(request.From, request.ID)
 		if by == nil {
 			return false
@@ -167,19 +169,19 @@ func NewestRound(f *casefile.File, all []*casefile.Statement) *casefile.Statemen
 	if len(rounds) == 0 {
 		return nil
 	}
-	return slices.MaxFunc(rounds, func(x, y *casefile.Statement) int { return cmp.Compare(LastSeen(f, x), LastSeen(f, y)) })
+	return slices.MaxFunc(rounds, func(x, y *casefile.Statement) int { return cmp.Compare(LastTraffic(f, x), LastTraffic(f, y)) })
 }
 
 // RoundAfter returns the statement about the newest traffic if that is newer than the traffic of a
 // sample, or else nil. Either it needs no list, or its list has not arrived.
 func RoundAfter(f *casefile.File, sample *casefile.Statement) (newest *casefile.Statement) {
-	last := LastSeen(f, sample)
+	last := LastTraffic(f, sample)
 	for _, x := range f.Statements {
 		isRound := IsRound(x.Body) || hotline.TrafficOf(x.Body).Omitted > 0
 		if !isRound || x.From != sample.From || !slices.Equal(x.To, sample.To) || IsTakenBack(f, x) {
 			continue
 		}
-		if seen := LastSeen(f, x); seen > last {
+		if seen := LastTraffic(f, x); seen > last {
 			newest, last = x, seen
 		}
 	}
@@ -195,24 +197,24 @@ func LaterRound(f *casefile.File) *casefile.Statement {
 	return RoundAfter(f, f.Statements[first])
 }
 
-// WithoutEarlier returns the statements without the rounds and samples that a newer round outdates.
-func WithoutEarlier(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
+// WithoutEarlierRounds returns the statements without the rounds and samples that a newer round outdates.
+func WithoutEarlierRounds(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
 	newest := NewestRound(f, all)
 	return slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool {
 		isOfRound := IsRound(x.Body) || hotline.TrafficOf(x.Body).Omitted > 0
-		return newest != nil && isOfRound && LastSeen(f, x) < LastSeen(f, newest)
+		return newest != nil && isOfRound && LastTraffic(f, x) < LastTraffic(f, newest)
 	})
 }
 
-// PartOf returns the statement into which screens fold x, or nil. A list belongs to its sample, and
+// FoldedInto returns the statement into which screens fold x, or nil. A list belongs to its sample, and
 // its retraction to the act that took the sample back. A list that was retracted alone stays in
 // sight.
-func PartOf(f *casefile.File, x *casefile.Statement) *casefile.Statement {
+func FoldedInto(f *casefile.File, x *casefile.Statement) *casefile.Statement {
 	list := x
 	if x != nil && x.Kind == hotline.KindRetract {
 		list = f.Find(x.Re)
 	}
-	if list == nil || !IsList(&hotline.Header{Re: &list.Re}, list.Body) {
+	if list == nil || !IsSourceList(&hotline.Header{Re: &list.Re}, list.Body) {
 		return nil
 	}
 	sample := f.Find(list.Re)
@@ -229,9 +231,9 @@ func PartOf(f *casefile.File, x *casefile.Statement) *casefile.Statement {
 	return retraction
 }
 
-// Added is [casefile.File.Added], but returns nil if x or an earlier statement between its parties
+// AddedSources is [casefile.File.Added], but returns nil if x or an earlier statement between its parties
 // has only a sample. What that leaves out may have been told before, or may be new too.
-func Added(f *casefile.File, x *casefile.Statement) []string {
+func AddedSources(f *casefile.File, x *casefile.Statement) []string {
 	isAddressee := func(p hotline.Party) bool { return slices.Contains(x.To, p) }
 	for _, y := range f.Statements {
 		hasSameParties := isAddressee(y.From) || y.From == x.From && slices.ContainsFunc(y.To, isAddressee)

@@ -37,7 +37,7 @@ func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
 	case it.Cause == desk.CauseDuty:
 		return p.DutyLine(&it.Duty, now)
 	case it.Cause == desk.CauseDraft:
-		return p.itemMarks(it) + "  " + p.Text("attention.draft", "officers", view.OneLine(strings.Join(it.Who, " ")))
+		return p.itemMarks(it) + "  " + p.Text("attention.draft", "officers", prose.OneLine(strings.Join(it.Who, " ")))
 	case it.Version != 0:
 		said := prose.Amendment(p.Book, it, p.Clock(it.ValidFrom))
 		if said.Urgent == "" {
@@ -84,5 +84,5 @@ func (p *Sheet) TelephoneLines(it *desk.Item) []string {
 
 // TakeHint says how an officer tells the group that a peer was telephoned.
 func (p *Sheet) TakeHint(peer hotline.Party) string {
-	return p.Text("attention.take-command", "command", "hotline status --telephoned "+view.OneLine(string(peer)))
+	return p.Text("attention.take-command", "command", "hotline status --telephoned "+prose.OneLine(string(peer)))
 }

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -53,7 +54,7 @@ func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, receiptPaths []string
 			line += "  " + p.envelopeLine(&o.EnvelopeItem)
 		}
 		if o.Code != "" {
-			line += "  " + p.Isolate(string(o.Code)+": "+view.OneLine(o.Text))
+			line += "  " + p.Isolate(string(o.Code)+": "+prose.OneLine(o.Text))
 		} else if o.Result == view.EnvelopeSkipped {
 			line += "  " + p.bidiIsolatedLine(o.Text)
 		}

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -30,7 +31,7 @@ func (p *Sheet) FileLine(f *desk.FileView) string {
 func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 	route := p.Named(string(it.From))
 	if len(it.To) > 0 {
-		route += "→" + p.Named(view.JoinParties(it.To))
+		route += "→" + p.Named(prose.JoinParties(it.To))
 	}
 	parts := []string{p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()), p.Isolate(p.Clock(it.Time)),
 		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " +
@@ -104,8 +105,8 @@ func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", p.Formatter().Remaining(left))
 	}
 	if n := d.Next; n != nil && n.Office != "" {
-		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, view.OneLine(n.Office)), "targets",
-			view.OneLine(strings.Join(n.Targets, " ")), "time", p.Clock(n.Due))
+		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, prose.OneLine(n.Office)), "targets",
+			prose.OneLine(strings.Join(n.Targets, " ")), "time", p.Clock(n.Due))
 	}
 	return line
 }
@@ -139,7 +140,7 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 		add(p.Say("overdue"))
 	}
 	if e.Office != "" {
-		add(p.Word(codebook.Offices, view.OneLine(e.Office)) + " (" +
+		add(p.Word(codebook.Offices, prose.OneLine(e.Office)) + " (" +
 			p.bidiIsolatedLine(strings.Join(e.Targets, " ")) + ")")
 	}
 	if e.Text != "" {
@@ -177,9 +178,9 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 		fmt.Fprintf(p, "%s %s is signed and kept on this machine  %s\n", h.Kind, v.ID, p.Signed(h.Status))
 		for i := range x.Files {
 			f := &x.Files[i]
-			fmt.Fprintf(p, "  give this file to %s: %s\n", p.party(f.To), view.OneLine(f.File))
+			fmt.Fprintf(p, "  give this file to %s: %s\n", p.party(f.To), prose.OneLine(f.File))
 			if f.Post != nil && *f.Post != "" {
-				fmt.Fprintf(p, "  the address of %s: %s\n", f.To, view.OneLine(*f.Post))
+				fmt.Fprintf(p, "  the address of %s: %s\n", f.To, prose.OneLine(*f.Post))
 			}
 		}
 		return

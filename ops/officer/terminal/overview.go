@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
@@ -28,11 +29,11 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	switch {
 	case l.IsCalm():
 		p.Line(p.Text("console.calm"))
-	case l.PressesColleague() && !slices.ContainsFunc(l.In(worklist.Alarm, worklist.Ours), hasTask):
+	case l.PressesColleague() && !slices.ContainsFunc(l.In(worklist.AlarmSection, worklist.OursSection), hasTask):
 		p.Line(p.Text("attention.for-colleague"))
 	}
 	// The status ends with the findings in full.
-	p.WriteList(l.Without(func(it worklist.Item) bool { return it.IsFinding() && it.Section != worklist.Ours }), v, command)
+	p.WriteList(l.Without(func(it worklist.Item) bool { return it.IsFinding() && it.Section != worklist.OursSection }), v, command)
 	p.Line()
 	if p.Verbose {
 		p.WriteStatus(v)
@@ -49,7 +50,7 @@ func hasTask(it worklist.Item) bool { return it.Task != nil }
 
 // OpenItems returns the list of all that is open at the time of a status, for [Sheet.WriteList].
 func OpenItems(o *view.Overview, v *desk.StatusView) *worklist.List {
-	return worklist.New(o, v, v.Clock)
+	return worklist.NewList(o, v, v.Clock)
 }
 
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
@@ -60,12 +61,12 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 		items := b.Rest.In(sections...)
 		for _, it := range b.Rest.InRows {
 			// The lines have its deadlines, but no command for a task about several cases.
-			if isOwn := it.Section == worklist.Ours || it.Section == worklist.Later; isOwn && slices.Contains(sections, it.Section) {
+			if isOwn := it.Section == worklist.OursSection || it.Section == worklist.LaterSection; isOwn && slices.Contains(sections, it.Section) {
 				items = append(items, it)
 			}
 		}
 		business := b.Business(sections...)
-		if slices.Contains(sections, worklist.Waiting) {
+		if slices.Contains(sections, worklist.WaitingSection) {
 			business = nil
 		}
 		if !p.writeItems(heading, items, v, command) && business != nil {
@@ -73,19 +74,19 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 		}
 		p.writeSituations(business, v, command)
 	}
-	section(p.Text("console.needs-you"), worklist.Alarm, worklist.Ours)
+	section(p.Text("console.needs-you"), worklist.AlarmSection, worklist.OursSection)
 	p.writeAttacks(b, v, command)
 	p.WriteMarked(l.Overview, v.Party)
-	section(p.Text("console.owed-by-us"), worklist.Colleague)
-	section(p.Text("console.we-wait"), worklist.Waiting)
-	if resting := b.Business(worklist.Waiting); resting != nil {
+	section(p.Text("console.owed-by-us"), worklist.ColleagueSection)
+	section(p.Text("console.we-wait"), worklist.WaitingSection)
+	if resting := b.Business(worklist.WaitingSection); resting != nil {
 		p.Line(p.Text("console.business"))
 		p.writeSituations(resting, v, command)
 	}
 	for _, line := range l.SayOlderBusiness(p.Formatter()) {
 		p.Line(line)
 	}
-	section(p.Text("console.due-later"), worklist.Later)
+	section(p.Text("console.due-later"), worklist.LaterSection)
 	if l.More > 0 {
 		p.Line(p.Say("more-duties", "count", decimal(l.More)))
 	}
@@ -94,7 +95,7 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 // writeItems prints the tasks among some items below a heading, and then a line for each other
 // one. It leaves the marked cases to WriteMarked, and reports whether it has printed anything.
 func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.StatusView, command CommandFunc) bool {
-	items = slices.DeleteFunc(slices.Clone(items), func(it worklist.Item) bool { return it.Kind == worklist.MarkedCase })
+	items = slices.DeleteFunc(slices.Clone(items), func(it worklist.Item) bool { return it.Kind == worklist.MarkedCaseItem })
 	if len(items) > 0 {
 		p.Line(heading)
 	}
@@ -137,8 +138,8 @@ func (p *Sheet) writeAnswers(answers []worklist.Item, v *desk.StatusView, comman
 }
 
 // itemCommands gives the command that deals with each kind of item that is no task.
-var itemCommands = map[worklist.Kind]string{worklist.UnsentList: "hotline inquire --by-state",
-	worklist.Hits: "hotline triage", worklist.Amendment: "hotline documents", worklist.Notice: "hotline ready"}
+var itemCommands = map[worklist.ItemKind]string{worklist.UnsentListItem: "hotline inquire --by-state",
+	worklist.HitsItem: "hotline triage", worklist.AmendmentItem: "hotline documents", worklist.NoticeItem: "hotline ready"}
 
 func (p *Sheet) writeItem(it *worklist.Item) {
 	name := it.Name(p.Formatter())
@@ -231,7 +232,7 @@ const indent = "      "
 // writeQuoted prints a sender's words. They are quoted and never wrap, so that they cannot pass for
 // our output.
 func (p *Sheet) writeQuoted(indent, words string) {
-	p.Line(indent + `"` + p.Isolate(p.Short(view.OneLine(codebook.WithoutIsolates(words)), len(indent)+3)) + `"`)
+	p.Line(indent + `"` + p.Isolate(p.Short(prose.OneLine(codebook.WithoutIsolates(words)), len(indent)+3)) + `"`)
 }
 
 // maxTranslation limits the columns of a translation in a list.
@@ -245,7 +246,7 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 		line += "  " + p.Formatter().Headline(h, body, reader)
 	}
 	p.Line(line)
-	if view.TitleOf(body)+view.TextOf(body) != "" {
+	if history.TitleOf(body)+history.TextOf(body) != "" {
 		p.writeQuoted(indent, p.Formatter().FirstWords(body))
 	}
 	if h == nil || body == nil {
@@ -253,7 +254,7 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 	}
 	for _, row := range p.Formatter().Fields().AddSaid(h, body).Rows {
 		if row.Label == "translation" {
-			p.Line(indent + row.Name + ": " + view.Cut(strings.ReplaceAll(row.Value, "\n", " "), maxTranslation))
+			p.Line(indent + row.Name + ": " + prose.Cut(strings.ReplaceAll(row.Value, "\n", " "), maxTranslation))
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -73,7 +74,7 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 		if p.Columns > 0 && !strings.ContainsAny(r.Value, "\x1b\u2068") {
 			// Wrapping would split a colour escape or a Unicode bidirectional isolate that spans
 			// several words.
-			r.Value = strings.Join(Wrap(r.Value, max(minValueWidth, p.Columns-4-max(width, view.Width(r.Name)))), "\n")
+			r.Value = strings.Join(Wrap(r.Value, max(minValueWidth, p.Columns-4-max(width, prose.Width(r.Name)))), "\n")
 		}
 		fmt.Fprintf(p, "  %s %s\n", Pad(r.Name, width),
 			strings.ReplaceAll(r.Value, "\n", "\n"+strings.Repeat(" ", width+3)))
@@ -97,7 +98,7 @@ func (p *Sheet) lineWrapPeerText(rowLabel, text string) string {
 	if p.Columns == 0 {
 		return p.Isolate(text)
 	}
-	lines := Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), view.Width(rowLabel))))
+	lines := Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), prose.Width(rowLabel))))
 	for i := range lines {
 		lines[i] = p.Isolate(lines[i])
 	}
@@ -107,8 +108,8 @@ func (p *Sheet) lineWrapPeerText(rowLabel, text string) string {
 // Wrap breaks a text into lines of at most room columns, between words where it can.
 func Wrap(text string, room int) (lines []string) {
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
-		for view.Width(line) > room {
-			part := view.Cut(line, room)
+		for prose.Width(line) > room {
+			part := prose.Cut(line, room)
 			if i := strings.LastIndexByte(part, ' '); i >= 0 {
 				part = part[:i+1]
 			}
@@ -139,7 +140,7 @@ func (p *Sheet) columnWidth(codebookTable string, maxWidth int) int {
 	n := 0
 	for _, k := range p.Keys() {
 		if strings.HasPrefix(string(k), codebookTable+".") {
-			n = max(n, view.Width(p.Text(k)))
+			n = max(n, prose.Width(p.Text(k)))
 		}
 	}
 	p.widths[codebookTable] = min(n, maxWidth)
@@ -159,7 +160,7 @@ func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k
 
 // bidiIsolatedLine returns untrusted text as one printable line that cannot reorder the text around
 // it.
-func (p *Sheet) bidiIsolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
+func (p *Sheet) bidiIsolatedLine(text string) string { return p.Isolate(prose.OneLine(text)) }
 
 // command returns one of our commands as the reader must type it.
 func (p *Sheet) command(text string) string { return p.Isolate(codebook.Command(p.Book, text)) }
@@ -202,7 +203,7 @@ func (p *Sheet) writeTable(rows [][]string) {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], view.Width(cell))
+			widths[i] = max(widths[i], prose.Width(cell))
 		}
 	}
 	for _, row := range rows {
@@ -216,20 +217,20 @@ func (p *Sheet) writeTable(rows [][]string) {
 }
 
 // Pad fills a text with spaces to n columns.
-func Pad(s string, n int) string { return s + strings.Repeat(" ", max(0, n-view.Width(s))) }
+func Pad(s string, n int) string { return s + strings.Repeat(" ", max(0, n-prose.Width(s))) }
 
 // Short truncates a line to the terminal's width, less reservedColumns.
 func (p *Sheet) Short(lineToTruncate string, reservedColumns int) string {
-	if p.Columns == 0 || view.Width(lineToTruncate) <= p.Columns-reservedColumns {
+	if p.Columns == 0 || prose.Width(lineToTruncate) <= p.Columns-reservedColumns {
 		return lineToTruncate
 	}
-	return view.Cut(lineToTruncate, max(minValueWidth, p.Columns-reservedColumns-1)) + "…"
+	return prose.Cut(lineToTruncate, max(minValueWidth, p.Columns-reservedColumns-1)) + "…"
 }
 
 // Hour returns the local time of day on a terminal, and otherwise the full time in UTC.
 func (p *Sheet) Hour(t hotline.Time) string {
 	if p.Zone == nil || t == 0 {
-		return view.Clock(t)
+		return prose.Clock(t)
 	}
 	return t.Std().In(p.Zone).Format("15:04:05")
 }

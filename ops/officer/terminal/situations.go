@@ -54,7 +54,7 @@ func (p *Sheet) writeSituations(list []*situation.Situation, v *desk.StatusView,
 
 func (p *Sheet) writeSituationHead(t *situation.Text) {
 	head := []string{"  " + p.Signed(t.Status)}
-	if t.Precedence != 0 && (t.IsAttack() || t.Section != worklist.Waiting) {
+	if t.Precedence != 0 && (t.IsAttack() || t.Section != worklist.WaitingSection) {
 		head[0] += " " + p.Precedence(t.Precedence)
 	}
 	if !t.IsAttack() {

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -18,7 +19,7 @@ import (
 func (p *Sheet) foldedDutiesLine(row *desk.DutyRow) string {
 	line := "    " + p.Formatter().FormatFoldedDutyCount(row)
 	if row.Duty.Class == hotline.DutyAcknowledge {
-		line += "  (" + p.command("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
+		line += "  (" + p.command("hotline ack --from "+prose.OneLine(string(row.Duty.Peer))) + ")"
 	}
 	return line
 }
@@ -31,7 +32,7 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 		return
 	}
 	for _, program := range v.Programs {
-		p.Line(p.Say("build", "build", view.OneLine(program.String())))
+		p.Line(p.Say("build", "build", prose.OneLine(program.String())))
 	}
 	if v.Build != nil && len(v.Programs) == 0 {
 		p.Line(p.Say("build", "build", v.Build.String()))
@@ -96,7 +97,7 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 			continue
 		}
 		p.Line(p.Say("line", "party", party, "link", link,
-			"outbox", decimal(l.Outbox), "tested", view.Clock(l.Tested), "missed", decimal(l.Missed)))
+			"outbox", decimal(l.Outbox), "tested", prose.Clock(l.Tested), "missed", decimal(l.Missed)))
 	}
 	p.writePosts(v)
 	p.writeAttention(v)
@@ -115,7 +116,7 @@ func (p *Sheet) writePosts(v *desk.StatusView) {
 
 func (p *Sheet) writeAlarms(v *desk.StatusView) {
 	for _, text := range v.Alarms {
-		p.Line(p.Say("alarm", "text", view.OneLine(text)))
+		p.Line(p.Say("alarm", "text", prose.OneLine(text)))
 	}
 }
 
@@ -130,9 +131,9 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 			trip = decimal(l.RoundTrip)
 		}
 		rows = append(rows, []string{string(l.Party), p.Word(codebook.Links, string(l.Link)),
-			view.Clock(l.Asked), view.Clock(l.Tested), trip, view.Clock(l.Heard),
+			prose.Clock(l.Asked), prose.Clock(l.Tested), trip, prose.Clock(l.Heard),
 			decimal(l.Missed), describeLastTestAcknowledgement(l.There),
-			describeLastTestAcknowledgement(l.Here), view.Clock(l.Confirmed)})
+			describeLastTestAcknowledgement(l.Here), prose.Clock(l.Confirmed)})
 	}
 	p.writeTable(rows)
 	for i := range v.Lines {
@@ -165,7 +166,7 @@ func (p *Sheet) tableHeadings(names ...string) (row []string) {
 func (p *Sheet) writePaths(nodes []desk.PathsView) {
 	for _, n := range nodes {
 		p.Line()
-		p.Line(p.Say("paths-to", "node", view.OneLine(n.Node), "address", view.OneLine(n.Addr)))
+		p.Line(p.Say("paths-to", "node", prose.OneLine(n.Node), "address", prose.OneLine(n.Addr)))
 		overUDP := slices.ContainsFunc(n.Paths, func(x desk.PathView) bool { return x.Path == "udp" && x.State == desk.PathInUse })
 		for _, x := range n.Paths {
 			if overUDP && x.State == desk.PathFails && slices.Contains(withoutTCP, x.Cause) {
@@ -189,7 +190,7 @@ func (p *Sheet) transportLabel(transport string) string {
 	if transport == "proxy" {
 		return p.Say("path-proxy")
 	}
-	return strings.ToUpper(view.OneLine(transport))
+	return strings.ToUpper(prose.OneLine(transport))
 }
 
 func (p *Sheet) describePathState(x desk.PathView) string {
@@ -204,7 +205,7 @@ func (p *Sheet) describePathState(x desk.PathView) string {
 	case desk.PathWorks:
 		return p.Say("path-works", "path", name, "time", at)
 	case desk.PathFails:
-		cause := view.OneLine(x.Cause) // a newer node may know more causes
+		cause := prose.OneLine(x.Cause) // a newer node may know more causes
 		if slices.Contains(pathCauses, x.Cause) {
 			cause = p.Say("path-cause-" + x.Cause)
 		}
@@ -230,9 +231,9 @@ func (p *Sheet) nodeLinkRow(x *desk.NodeView) []string {
 	if x.Greeted != 0 {
 		ahead = fmt.Sprintf("%+d", x.Ahead)
 	}
-	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), view.Clock(x.Since), trip, ahead,
+	return []string{x.Node, p.Word(codebook.Links, string(x.Link)), prose.Clock(x.Since), trip, ahead,
 		decimal(x.Taken),
-		decimal(x.Failed), view.Clock(x.TakenAt)}
+		decimal(x.Failed), prose.Clock(x.TakenAt)}
 }
 
 // WriteWitnesses prints how much of a log of total entries is cosigned, and by which parties, as of
@@ -262,5 +263,5 @@ func describeLastTestAcknowledgement(m desk.ManView) string {
 	if m.At == 0 {
 		return "-"
 	}
-	return m.By + " " + view.Clock(m.At)
+	return m.By + " " + prose.Clock(m.At)
 }

@@ -105,8 +105,8 @@ func openToken(tokenURI, pinSource string, ask func(string) ([]byte, error)) (ke
 
 // ConfiguredHardwareToken returns the token with the key of a home directory, as an address without
 // an object. It is zero for a key file, and for settings that Open will refuse.
-func ConfiguredHardwareToken(home string) token.Address {
-	settings, err := profile.LoadSettings(home)
+func ConfiguredHardwareToken(homeDir string) token.Address {
+	settings, err := profile.LoadSettings(homeDir)
 	if err != nil || !token.IsAddress(settings.Key) {
 		return token.Address{}
 	}
@@ -116,12 +116,12 @@ func ConfiguredHardwareToken(home string) token.Address {
 }
 
 // NamingPrompt returns ask, with the convention of a home directory added to each question.
-func NamingPrompt(home string, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
-	settings, err := profile.LoadSettings(home)
+func NamingPrompt(homeDir string, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
+	settings, err := profile.LoadSettings(homeDir)
 	if err != nil || ask == nil {
 		return ask
 	}
-	name := cmp.Or(settings.Name, filepath.Base(home))
+	name := cmp.Or(settings.Name, filepath.Base(homeDir))
 	return func(label string) ([]byte, error) { return ask(label + " for " + name) }
 }
 
@@ -193,8 +193,8 @@ func keyFromAgent(settings *profile.Settings) keys.Signer {
 // HoldKey unlocks the officer's key in a home directory and signs with it for other commands. It
 // returns when Settings.Sitting has elapsed, Lock is called, ctx ends, or the socket is removed.
 // ready is called once commands can connect.
-func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
-	settings, err := profile.LoadSettings(home)
+func HoldKey(ctx context.Context, homeDir string, passphrase []byte, ready func()) error {
+	settings, err := profile.LoadSettings(homeDir)
 	if err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	if err != nil {
 		return err
 	}
-	return agent.ServeKey(ctx, home, key, profile.SittingOf(settings), ready)
+	return agent.ServeKey(ctx, homeDir, key, profile.SittingOf(settings), ready)
 }
 
 // Again opens the key of the settings, and refuses it unless it is inUse. That then signs for a new
@@ -220,9 +220,9 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 		return fault.Say(fault.CodeKey, "start again", "other-key", "file", settings.Key)
 	}
 	switch inUse := inUse.(type) {
-	case *agent.Held:
+	case *agent.HeldKey:
 		inUse.Unlock()
-	case *agent.Key:
+	case *agent.AgentKey:
 		held, err := agent.Hold(settings.Home, key, profile.SittingOf(settings))
 		if err != nil {
 			return err
@@ -235,7 +235,7 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 // LimitToSitting makes a key that was unlocked for one command lock at the end of the sitting in
 // the settings, as a key in an agent does. Without a sitting it locks now.
 func LimitToSitting(inUse keys.Signer, settings *profile.Settings) {
-	if held, ok := inUse.(*agent.Held); ok {
+	if held, ok := inUse.(*agent.HeldKey); ok {
 		held.Limit(profile.SittingOf(settings))
 	}
 }

@@ -26,8 +26,8 @@ func newHome(t *testing.T) (*profile.Settings, *keys.Private) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	home := t.TempDir()
-	settings := &profile.Settings{Home: home, Key: filepath.Join(home, "officer.key"), Passphrase: "prompt"}
+	homeDir := t.TempDir()
+	settings := &profile.Settings{Home: homeDir, Key: filepath.Join(homeDir, "officer.key"), Passphrase: "prompt"}
 	raw, err := key.Encrypt(keys.PurposeOfficer, []byte(passphrase), keys.TestnetCost())
 	if err := errors.Join(err, keys.Write(settings.Key, raw)); err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func TestRowSaysWhyAPartyCannotAnswer(t *testing.T) {
 		if text := f.AttackText(&row, "XB"); !slices.Contains(text.StepTexts, f.Text(key, "party", "XA")) {
 			t.Errorf("%s: %+v", key, text)
 		}
-		l := worklist.New(&view.Overview{Attacks: []view.Attack{row}}, &desk.StatusView{Party: "XB"}, 1)
+		l := worklist.NewList(&view.Overview{Attacks: []view.Attack{row}}, &desk.StatusView{Party: "XB"}, 1)
 		if len(l.Items) != 1 || l.IsCalm() != absence.HasLeft() {
 			t.Errorf("%s: calm is %v with %d items", key, l.IsCalm(), len(l.Items))
 		}

@@ -94,7 +94,7 @@ type Task struct {
 	// that rests, and 2 for a report that has more than an hour left.
 	Rank int
 	// Business is set if the task is a row of open business.
-	Business *business.Row `json:"-"`
+	Business *business.BusinessRow `json:"-"`
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that
@@ -145,18 +145,6 @@ func CompareUrgency(a, b *Task) int {
 func CompareDeadlines(a, b *Task) int {
 	return cmp.Or(cmp.Compare(max(a.Status, hotline.Actual), max(b.Status, hotline.Actual)),
 		cmp.Compare(a.Deadline, b.Deadline))
-}
-
-// Rungs returns the officers that a ladder wakes, one after the other, between the arrival of a
-// warning and its deadline.
-func Rungs(l *hotline.Ladder, arrival, deadline hotline.Time) (list []desk.RungView) {
-	for _, r := range l.Receiving {
-		if r.Permille <= hotline.Deadline {
-			due := arrival + (deadline-arrival)*hotline.Time(r.Permille)/1000
-			list = append(list, desk.RungView{Due: due, Office: r.Office, Targets: l.OnCall(r.Targets, due)})
-		}
-	}
-	return list
 }
 
 // FormSubject returns the statement that the task's form is about.

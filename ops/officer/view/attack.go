@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 )
@@ -28,7 +29,7 @@ type Attack struct {
 	TakenBack []string `json:",omitempty"`
 	// Answers holds the newest standing answer of each state in the row, and any later message. It
 	// is only shown; the turn follows from First.
-	Answers []answers.Last `json:"-"`
+	Answers []answers.LastAnswer `json:"-"`
 	// Header and Body are those of the statement that names the case, or nil.
 	Header *hotline.Header
 	Body   hotline.Body
@@ -150,7 +151,7 @@ func (p *Formatter) absenceText(a casefile.Absence, weAsk bool) string {
 func (a *Attack) firstDuty() (first *desk.DutyView) {
 	for n := range a.Owed {
 		d := &a.Owed[n]
-		if WhoOwes(d.Class) == Ours && a.holdsDuty(d) && (first == nil || d.Deadline < first.Deadline) {
+		if history.WhoOwes(d.Class) == history.OwedByUs && a.holdsDuty(d) && (first == nil || d.Deadline < first.Deadline) {
 			first = d
 		}
 	}
@@ -163,7 +164,7 @@ func (a *Attack) firstDuty() (first *desk.DutyView) {
 func (a *Attack) holdsDuty(d *desk.DutyView) bool {
 	if d.Class != hotline.DutyReply {
 		isHeld := slices.Contains(casefile.ReportDuties, d.Class) || d.Class == hotline.DutyAwaitReply
-		return isHeld && (WhoOwes(d.Class) == Ours || !d.Overdue)
+		return isHeld && (history.WhoOwes(d.Class) == history.OwedByUs || !d.Overdue)
 	}
 	x := a.File.Find(d.Subject)
 	// After an interim reply, the duty's subject is that reply instead of the request.

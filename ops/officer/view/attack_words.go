@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -102,7 +103,7 @@ func followedBy(first, second string) string {
 }
 
 // answerLine tells an answer in a row with a label.
-func (p *Formatter) answerLine(last *answers.Last, label hotline.TLP) wordLine {
+func (p *Formatter) answerLine(last *answers.LastAnswer, label hotline.TLP) wordLine {
 	x := last.Answer
 	isToConsult := last.Request != nil && last.Request.Kind == hotline.KindConsult
 	var parts []string
@@ -144,7 +145,7 @@ func (p *Formatter) messageLine(x *casefile.Statement, label hotline.TLP) wordLi
 // that a desk has proposed, and for those of a stricter statement: any message could otherwise keep
 // the whole row from telephones and handovers.
 func (p *Formatter) quote(x *casefile.Statement, label hotline.TLP) string {
-	text := prose.WordsBeyondCodes(x, TextOf(x.Body), LanguageOf(x.Body))
+	text := prose.WordsBeyondCodes(x, history.TextOf(x.Body), history.LanguageOf(x.Body))
 	if text == "" || x.TLP < label {
 		return ""
 	}

@@ -57,7 +57,7 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	if cannotRead(it) {
 		parts = append(parts, p.Text("attention.ask-again"))
 	} else if it.Reason != "" && it.Cause != desk.CauseUnreadable {
-		parts = append(parts, p.Text("attention.reason", "reason", p.Refusal(hotline.Code(OneLine(string(it.Reason))))))
+		parts = append(parts, p.Text("attention.reason", "reason", p.Refusal(hotline.Code(prose.OneLine(string(it.Reason))))))
 	}
 	if it.Cause == CauseLost || it.Cause == CauseDraftLost {
 		parts = append(parts, p.Text("attention.lost-advice"))
@@ -80,21 +80,21 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	if it.Cause == "lists-lost" {
 		command := "hotline contacts send; hotline networks send"
 		if it.Duty.Peer != "" {
-			command = "hotline resend " + OneLine(string(it.Duty.Peer))
+			command = "hotline resend " + prose.OneLine(string(it.Duty.Peer))
 		}
 		if parts = append(parts, p.Text("attention.send-lists", "command", command)); it.Duty.Peer != "" {
 			parts[len(parts)-1] += "."
 			parts = append(parts, p.Text("attention.cases-lost"))
 		}
 	}
-	if age := prose.Age(p.Book, it.Age); age != "" {
+	if age := codebook.Age(p.Book, it.Age); age != "" {
 		parts = append(parts, codebook.Sentence(age))
 	}
 	if it.Cause == desk.CauseDirector {
-		parts = append(parts, p.Text("attention.director-paged", "officers", OneLine(strings.Join(it.Who, " "))))
+		parts = append(parts, p.Text("attention.director-paged", "officers", prose.OneLine(strings.Join(it.Who, " "))))
 	}
 	if it.TakenBy != "" {
-		parts = append(parts, p.Text("attention.taken", "officer", OneLine(it.TakenBy), "party", party,
+		parts = append(parts, p.Text("attention.taken", "officer", prose.OneLine(it.TakenBy), "party", party,
 			"time", p.Clock(it.TakenUntil)))
 	}
 	return strings.Join(parts, " ")

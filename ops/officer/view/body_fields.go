@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/business"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/options"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -43,11 +44,11 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 // AddBody adds the fields of a body in the order of the specification. A field's json tag names its
 // label in the codebook.
 func (p *Fields) AddBody(b hotline.Body) *Fields {
-	switch b := copyWithoutObservations(b).(type) {
+	switch b := history.CopyWithoutObservations(b).(type) {
 	case *hotline.AutomaticAlert:
 		// Only an automatic alert's facts could be shown here, and they could not be decrypted.
-	case *CarriedBody:
-		p.addStruct(reflect.ValueOf(b.asAssessment()).Elem(), "")
+	case *history.CarriedBody:
+		p.addStruct(reflect.ValueOf(b.AsAssessment()).Elem(), "")
 	case *hotline.Final:
 		final := *b
 		if final.Facts.Measures == final.Measures {
@@ -124,7 +125,7 @@ func (p *Fields) addValue(name, language string, value any) {
 	case *hotline.Record:
 		p.addLabelledRow(name, p.formatComplianceHistory(v))
 	case *hotline.File:
-		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
+		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(prose.OneLine(v.Name)), v.Hash, prose.Bytes(v.Size),
 			p.Isolate(v.TLP.String()))
 		if v.Sealed != nil {
 			text += "\n" + p.Say("file-follows")
@@ -165,7 +166,7 @@ func joinLines[E any](list []E, format func(E) string) string {
 }
 
 func (p *Fields) formatIndicator(i hotline.Indicator) string {
-	return p.Fact("indicator", int(i.Type)) + ": " + p.Isolate(OneLine(i.Value))
+	return p.Fact("indicator", int(i.Type)) + ": " + p.Isolate(prose.OneLine(i.Value))
 }
 
 // formatRota lists the officers of a rota, without their shifts, which the command "hotline ladder"
@@ -186,7 +187,7 @@ func joinFieldValues(fieldName string, values []string) string {
 	case "options":
 		var lines []string
 		for i, o := range values {
-			lines = append(lines, fmt.Sprintf("%d  %s", i+1, OneLine(o)))
+			lines = append(lines, fmt.Sprintf("%d  %s", i+1, prose.OneLine(o)))
 		}
 		return strings.Join(lines, "\n")
 	}
@@ -242,9 +243,9 @@ func (p *Fields) formatNetworks(text hotline.NetworkText) string {
 }
 
 func (p *Fields) formatContactPoint(c hotline.ContactPoint) string {
-	parts := []string{OneLine(c.Office) + ": " + OneLine(c.Number)}
+	parts := []string{prose.OneLine(c.Office) + ": " + prose.OneLine(c.Number)}
 	if c.Hours != "" {
-		parts = append(parts, OneLine(c.Hours))
+		parts = append(parts, prose.OneLine(c.Hours))
 	}
 	parts = append(parts, c.Languages...)
 	if c.Tried == 0 {
@@ -267,7 +268,7 @@ func (p *Fields) AddExcerpts(docs *ceremony.Documents, body hotline.Body) *Field
 	for i := 0; ok && i < len(a.Excerpts); i++ {
 		st, shown, err := a.Excerpts[i].Open()
 		if err != nil {
-			p.addUntranslatedValue("excerpts", OneLine(err.Error()))
+			p.addUntranslatedValue("excerpts", prose.OneLine(err.Error()))
 			continue
 		}
 		lines := []string{p.Kind(st.Header.Kind) + " " + p.Isolate(st.ID.Short())}

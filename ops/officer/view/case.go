@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/history"
 )
 
 // CaseState says whether a case is open, or how it ended.
@@ -36,7 +37,7 @@ type CaseSummary struct {
 	// Owed holds the open duties of both sides, the most urgent first.
 	Owed []desk.DutyView
 	// Marks holds what is disputed or late, the gravest first. [Formatter.Marks] names them.
-	Marks     []CaseMark
+	Marks     []history.CaseMark
 	Continues []hotline.Party   // who says that the traffic continues
 	Attacks   []casefile.Attack `json:"-"` // by or on our party, ended ones too
 	Words     []casefile.Attack `json:"-"` // what each victim has last said
@@ -50,7 +51,7 @@ type Case struct {
 	CaseSummary
 	Conversation
 	TLP       hotline.TLP // the strictest label in the case, at least AMBER
-	Drafts    []Draft
+	Drafts    []history.Draft
 	Notebook  Notebook // our owner and internal notes
 	Questions []Counted
 	Next      []CaseAction // what the case needs from our party, the most urgent first
@@ -185,28 +186,9 @@ type Peer struct {
 	Awaited     bool // a text of ours waits for the party
 }
 
-// MarkKind says what is wrong in a case.
-type MarkKind uint8
-
-// The kinds of mark.
-const (
-	Disputed MarkKind = iota + 1 // a party objects to a statement, and has not retracted that
-	Missed                       // a party has missed a deadline; acting later does not end the mark
-)
-
-// CaseMark is something in a case that the next shift and the director must know of.
-type CaseMark struct {
-	Kind       MarkKind
-	Party      hotline.Party // who objects, or who was late
-	About      hotline.ID    // the statement that is disputed, or that set the deadline
-	Status     hotline.Status
-	Precedence hotline.Precedence // of the missed deadline
-	Time       hotline.Time       // of the objection, or when the deadline was recorded as missed
-}
-
 // Mark names a mark, such as "DISPUTED by XB".
-func (p *Formatter) Mark(m CaseMark) string {
-	if m.Kind == Disputed {
+func (p *Formatter) Mark(m history.CaseMark) string {
+	if m.Kind == history.Disputed {
 		return p.Say("disputed-by", "party", p.PartyName(m.Party))
 	}
 	return p.Say("missed-by", "precedence", p.Precedence(m.Precedence), "party", p.PartyName(m.Party))
@@ -214,9 +196,9 @@ func (p *Formatter) Mark(m CaseMark) string {
 
 // Marks names the marks of a case for a list or a handover: each party's objections once, and its
 // most urgent missed deadline.
-func (p *Formatter) Marks(marks []CaseMark) (list []string) {
+func (p *Formatter) Marks(marks []history.CaseMark) (list []string) {
 	for i, m := range marks {
-		if !slices.ContainsFunc(marks[:i], func(x CaseMark) bool { return x.Kind == m.Kind && x.Party == m.Party }) {
+		if !slices.ContainsFunc(marks[:i], func(x history.CaseMark) bool { return x.Kind == m.Kind && x.Party == m.Party }) {
 			list = append(list, p.Mark(m))
 		}
 	}
@@ -226,7 +208,7 @@ func (p *Formatter) Marks(marks []CaseMark) (list []string) {
 // MarkedCase is a case with marks, as the status lists it.
 type MarkedCase struct {
 	ID    hotline.CaseID
-	Marks []CaseMark
+	Marks []history.CaseMark
 	// Header and Body are those of the statement that the first mark is about, or nil.
 	Header *hotline.Header
 	Body   hotline.Body

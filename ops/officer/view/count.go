@@ -35,9 +35,9 @@ func (p *Fields) labelLines(label hotline.TLP, text string) string {
 // AddVoteResult adds the verdict as its first row. Then it adds the options of a question with
 // their parties, the members that answered without a vote, and the parties without a position.
 func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
-	p.addLabelledRow("count", p.Labelled(votes.TLP, business.Verdict(p, votes, now)))
+	p.addLabelledRow("count", p.Labelled(votes.TLP, business.VoteVerdict(p, votes, now)))
 	voters := p.Say("voters", "count", strconv.Itoa(votes.Parties))
-	p.addRow("count", "", strings.Join(append(business.Reservations(p, votes, now), voters), "\n"))
+	p.addRow("count", "", strings.Join(append(business.VoteReservations(p, votes, now), voters), "\n"))
 	p.addTallies(votes, now)
 	if votes.Partial { // A partial count cannot tell which parties have no position.
 		return p
@@ -79,15 +79,15 @@ func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
 func (p *Formatter) VoteSummary(votes *hotline.Count) string {
 	now := votes.Basis.Until
 	if now == 0 {
-		return business.Support(p, votes)
+		return business.VoteSupport(p, votes)
 	}
-	return strings.Join(append([]string{business.Verdict(p, votes, now)}, business.Reservations(p, votes, now)...), "; ")
+	return strings.Join(append([]string{business.VoteVerdict(p, votes, now)}, business.VoteReservations(p, votes, now)...), "; ")
 }
 
 // addOptions adds each option of a question, with the parties that chose it according to counts.
 func (p *Fields) addOptions(votes *hotline.Count, counts []hotline.OptionCount) {
 	for i, o := range counts {
-		p.addRow("count", p.Say("option", "choice", strconv.Itoa(i+1)), business.Chose(p, votes.Options[i].Text, o.Parties))
+		p.addRow("count", p.Say("option", "choice", strconv.Itoa(i+1)), business.WhoChose(p, votes.Options[i].Text, o.Parties))
 	}
 }
 
@@ -121,15 +121,15 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	for _, t := range n.Tallies {
 		if n.Partial {
 			if len(n.Tallies) > 1 { // the count above shows only the first
-				p.addLabelledRow("count", business.Claim(p, n, &t))
+				p.addLabelledRow("count", business.TallyClaim(p, n, &t))
 			}
 			p.addOptions(n, t.Options)
 		}
 		if len(t.LeftOut) > 0 {
-			p.addLabelledRow("count", p.Say("tally-left-out", "party", asker, "parties", JoinParties(t.LeftOut)))
+			p.addLabelledRow("count", p.Say("tally-left-out", "party", asker, "parties", prose.JoinParties(t.LeftOut)))
 		}
 		if len(t.Unfounded) > 0 {
-			p.addLabelledRow("count", p.Say("tally-unfounded", "party", asker, "parties", JoinParties(t.Unfounded)))
+			p.addLabelledRow("count", p.Say("tally-unfounded", "party", asker, "parties", prose.JoinParties(t.Unfounded)))
 		}
 	}
 }

@@ -8,28 +8,6 @@ import (
 	"example.org/hotline/ops/officer/seq"
 )
 
-// Side is the party that must act on a duty.
-type Side uint8
-
-// These values say who must act on a duty: we, the other party, or nobody.
-const (
-	Ours   Side = iota // an officer of our party must act
-	Theirs             // the other party must act, and we wait
-	Line               // nobody must act: the groups test the line automatically
-)
-
-// WhoOwes returns the side that owes a duty.
-func WhoOwes(d hotline.Duty) Side {
-	switch {
-	case d == hotline.DutyDeliver, d == hotline.DutyAwait, d.AwaitsReport():
-		return Theirs
-	case d == hotline.DutyLineTest, d == hotline.DutyLineReply, d == hotline.DutyLineAnswered,
-		d == hotline.DutyLineHeard, d == hotline.DutyWatchTest:
-		return Line
-	}
-	return Ours
-}
-
 // CountUnacknowledgedBy returns how many of our statements to a party still await delivery by
 // envelope or an acknowledgement, and the time of the oldest.
 func CountUnacknowledgedBy(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
@@ -204,8 +205,8 @@ func (p *Fields) AddLoggedStatement(docs *ceremony.Documents, v *desk.ShowView, 
 	body hotline.Body) *Fields {
 	p.AddStatement(docs, st, body)
 	p.AddRetraction(v.Item.Retracted)
-	if body == nil || st.Carried() != nil && FactsOf(body) == nil {
-		p.addLabelledRow("body", p.Say("hidden", "why", OneLine(v.Unreadable)))
+	if body == nil || st.Carried() != nil && history.FactsOf(body) == nil {
+		p.addLabelledRow("body", p.Say("hidden", "why", prose.OneLine(v.Unreadable)))
 	}
 	p.AddProofs(docs, v, st)
 	p.AddCase(v)
@@ -218,7 +219,7 @@ func (p *Fields) AddProof(proof string) *Fields {
 		p.addLabelledRow("signatures", p.Say("verified"))
 		return p
 	}
-	p.addUntranslatedValue("signatures", OneLine(proof))
+	p.addUntranslatedValue("signatures", prose.OneLine(proof))
 	return p
 }
 
@@ -383,7 +384,7 @@ func (p *Fields) AddDisclaimers(h *hotline.Header, body hotline.Body, v *desk.Sh
 	if h.Kind == hotline.KindAcknowledgement || v != nil && hasAcknowledgement(&v.Item) {
 		p.addFixedRemark("acknowledgement")
 	}
-	if v != nil && FactsOf(body) != nil { // it is for readers, and only puzzles the officer who signs
+	if v != nil && history.FactsOf(body) != nil { // it is for readers, and only puzzles the officer who signs
 		p.addFixedRemark("territory")
 	}
 	if p.Language() != codebook.English {

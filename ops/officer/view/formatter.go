@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/signers"
@@ -40,16 +41,16 @@ func (p *Formatter) PreSigningCautions(h *hotline.Hit, body hotline.Body) []stri
 // Clock returns a time in UTC, followed by the local time, and by the local date if that differs.
 func (p *Formatter) Clock(t hotline.Time) (timestamp string) {
 	if p.Zone == nil || t == 0 {
-		return Clock(t)
+		return prose.Clock(t)
 	}
 	local := t.Std().In(p.Zone)
 	if _, offset := local.Zone(); offset == 0 {
-		return Clock(t)
+		return prose.Clock(t)
 	}
 	if local.Day() != local.UTC().Day() {
-		return Clock(t) + local.Format(" (2006-01-02 15:04 MST)")
+		return prose.Clock(t) + local.Format(" (2006-01-02 15:04 MST)")
 	}
-	return Clock(t) + local.Format(" (15:04 MST)")
+	return prose.Clock(t) + local.Format(" (15:04 MST)")
 }
 
 // Parties joins the given parties into one text.
@@ -57,7 +58,7 @@ func (p *Formatter) Parties(list []hotline.Party) string {
 	if !p.Compact {
 		return p.Isolate(p.Named(strings.Join(hotline.Strings(list), ", ")))
 	}
-	return p.Isolate(p.Named(JoinParties(list)))
+	return p.Isolate(p.Named(prose.JoinParties(list)))
 }
 
 // FormatAwaitedSeats returns a phrase that names the seats, diplomatic or technical, that have not
@@ -80,7 +81,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 	text := p.Word(codebook.HitDirections, h.Direction.String()) + " " +
 		p.Word(codebook.HitEvidence, h.Evidence.String())
 	if from := h.SeenFrom(); from != nil {
-		text = p.Say("seen-from", "parties", JoinParties(from)) + ", " + text
+		text = p.Say("seen-from", "parties", prose.JoinParties(from)) + ", " + text
 	}
 	if !h.RolesConfirmed {
 		text += ", " + p.Say("hit-unconfirmed")
@@ -100,7 +101,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 		port += " [" + p.Isolate(h.Reporter) + "]"
 	}
 	text += " " + p.Isolate(formatFirstPlusCount(h.From, h.FromTotal)+to) + port +
-		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, hitrules.Text(h)))
+		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, hitrules.RulesOfHit(h)))
 	return strings.Join(append([]string{text}, p.hitSharingRestrictions(h)...), "; ")
 }
 
@@ -134,15 +135,15 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	if body == nil {
 		return ""
 	}
-	text := TitleOf(body)
+	text := history.TitleOf(body)
 	if _, judges := body.(*hotline.Assessment); text == "" && !judges {
-		text = prose.OwnWords(TextOf(body))
+		text = prose.OwnWords(history.TextOf(body))
 	}
-	if facts := FactsOf(body); text == "" && facts != nil {
+	if facts := history.FactsOf(body); text == "" && facts != nil {
 		return codebook.Sentence(p.incidentName(facts))
 	}
-	text = strings.Join(strings.Fields(OneLine(text)), " ")
-	if part := Cut(text, titleColumns); part != text {
+	text = strings.Join(strings.Fields(prose.OneLine(text)), " ")
+	if part := prose.Cut(text, titleColumns); part != text {
 		if end := strings.LastIndexByte(part, ' '); end > len(part)/2 {
 			// Cut by width too, because some languages have no spaces between words.
 			part = part[:end]
@@ -172,9 +173,9 @@ func (p *Formatter) incidentName(f *hotline.Facts) string {
 // is incomplete.
 func (p *Formatter) FormatDownloadProgress(download *desk.FileView) string {
 	if download.Whole {
-		return Bytes(download.Size)
+		return prose.Bytes(download.Size)
 	}
-	return p.Say("arrived", "part", Bytes(download.Held), "whole", Bytes(download.Total))
+	return p.Say("arrived", "part", prose.Bytes(download.Held), "whole", prose.Bytes(download.Total))
 }
 
 // FormatEventCounts returns a line for each count in a party's weekly picture, and one for the
@@ -201,7 +202,7 @@ func (p *Formatter) FormatFoldedDutyCount(row *desk.DutyRow) string {
 // untypedIndicatorsWarning warns of the indicators and networks in a body that tools will not
 // recognise, or returns "".
 func (p *Formatter) untypedIndicatorsWarning(body hotline.Body) string {
-	facts := FactsOf(body)
+	facts := history.FactsOf(body)
 	if facts == nil {
 		return ""
 	}
@@ -209,7 +210,7 @@ func (p *Formatter) untypedIndicatorsWarning(body hotline.Body) string {
 	if len(list) == 0 {
 		return ""
 	}
-	return p.Say("only-text", "list", OneLine(strings.Join(list, "; ")))
+	return p.Say("only-text", "list", prose.OneLine(strings.Join(list, "; ")))
 }
 
 // Width limits for free text in one-line summaries.
@@ -236,9 +237,9 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 		add("released-by", p.Say("not-released"))
 		add("assessed-by", signers.AuthorName(docs, p.Book, in.Header.From, in.Header.Authors[0]))
 	}
-	f := FactsOf(body)
-	if title := TitleOf(body); title != "" {
-		add("title", p.Isolate(Cut(title, factsColumns)))
+	f := history.FactsOf(body)
+	if title := history.TitleOf(body); title != "" {
+		add("title", p.Isolate(prose.Cut(title, factsColumns)))
 	}
 	for _, x := range []struct {
 		name string
@@ -256,19 +257,19 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	}
 	add("state", p.codeText("state", int(f.State)))
 	if len(f.Networks) > 0 {
-		add("networks", p.Isolate(OneLine(formatFirstPlusCount(f.Networks, uint(len(f.Networks))))))
+		add("networks", p.Isolate(prose.OneLine(formatFirstPlusCount(f.Networks, uint(len(f.Networks))))))
 	}
 	for _, name := range []string{"Text", "Note"} {
 		if text := reflect.ValueOf(body).Elem().FieldByName(name); text.IsValid() && text.String() != "" {
 			add(strings.ToLower(name),
-				p.Isolate(Cut(OneLine(strings.Join(strings.Fields(text.String()), " ")), factsColumns)))
+				p.Isolate(prose.Cut(prose.OneLine(strings.Join(strings.Fields(text.String()), " ")), factsColumns)))
 		}
 	}
 	return strings.Join(parts, "; ")
 }
 
 // TriageLine returns a hit as one line. draftInquiry asks about the hit, or is nil.
-func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, draftInquiry *Draft) string {
+func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, draftInquiry *history.Draft) string {
 	line := p.HitLine(h)
 	if draftInquiry != nil {
 		line += "; " + p.Say("hit-asked", "id", draftInquiry.Statement.ID.Short(), "officer",

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 )
@@ -23,7 +24,7 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.KindName(h.Kind)
 	if h.Kind == hotline.KindText {
 		kind = p.Text("console.headline-message")
-	} else if sources.IsList(h, body) {
+	} else if sources.IsSourceList(h, body) {
 		kind = p.Text("console.headline-list")
 	}
 	warns := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
@@ -40,7 +41,7 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	default:
 		lead = p.Text("console.from", "kind", kind, "party", from)
 	}
-	switch f := FactsOf(body); {
+	switch f := history.FactsOf(body); {
 	case f == nil:
 	case !prose.NamesAttack(f) && prose.SaysNothing("nature", f.Nature):
 		if f.State != 0 {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/indicators/spared"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -44,7 +45,7 @@ func (p *Formatter) ListingMark(l *indicators.Listing) string {
 // ListingText returns what a listing is about, as one line.
 func ListingText(l *indicators.Listing) string {
 	if text := l.Indicator + l.Network; text != "" {
-		return OneLine(text)
+		return prose.OneLine(text)
 	}
 	return strings.TrimPrefix(l.Row.String(), "observed ")
 }
@@ -64,7 +65,7 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 		if same[0].State == indicators.Retracted {
 			text = "write.listing-advice-copy"
 		}
-		values := seq.Map(same, func(l indicators.Listing) string { return Cut(ListingText(&l), maxAdvisedLength) })
+		values := seq.Map(same, func(l indicators.Listing) string { return prose.Cut(ListingText(&l), maxAdvisedLength) })
 		advice = append(advice, p.Text(text, "party", same[0].RetractedBy,
 			"list", strings.Join(seq.Abridge(values, maxAdvised), "; "), "other", same[0].Report.Party))
 	}
@@ -99,7 +100,7 @@ func (p *Formatter) textOnlyAdvice(list []indicators.Listing) (advice []string) 
 
 // advisedNames returns values as a short list, each once.
 func advisedNames(values []string) string {
-	names := seq.Map(seq.Unique(values), func(v string) string { return Cut(OneLine(v), maxAdvisedLength) })
+	names := seq.Map(seq.Unique(values), func(v string) string { return prose.Cut(prose.OneLine(v), maxAdvisedLength) })
 	return strings.Join(seq.Abridge(names, maxAdvised), ", ")
 }
 
@@ -110,7 +111,7 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		return nil
 	}
 	ours := list[0].Report.Spared
-	file := OneLine(ours.Path()) // a feed of the bridge may follow another list
+	file := prose.OneLine(ours.Path()) // a feed of the bridge may follow another list
 	var values, above []spared.Value
 	var own, wide, owners []string
 	for _, l := range list {
@@ -151,7 +152,7 @@ func (p *Formatter) SparedAdvice(list []indicators.Listing) (advice []string) {
 		advice = append(advice, p.Text("write.blocks-wide", "list", advisedNames(wide), "parties", strings.Join(owners, ", ")))
 	}
 	if err := ours.Err(); err != nil {
-		advice = append(advice, p.Text("write.spared-unread", "why", OneLine(err.Error())))
+		advice = append(advice, p.Text("write.spared-unread", "why", prose.OneLine(err.Error())))
 	}
 	return advice
 }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Notebook is what our officers keep among themselves about a case. No other party ever gets it.
@@ -56,7 +57,7 @@ func (p *Formatter) OwnerLine(owner string) string {
 	if owner == "" {
 		return p.Text("notes.no-owner")
 	}
-	return p.Text("notes.owner", "officer", OneLine(owner))
+	return p.Text("notes.owner", "officer", prose.OneLine(owner))
 }
 
 // NoteRemarks returns the sentences that stand with a note's text: what the note did, and what is
@@ -66,7 +67,7 @@ func (p *Formatter) NoteRemarks(n *Note) (list []string) {
 	case n.Act == hotline.NoteAssigns && n.Owner == "":
 		list = append(list, p.Text("notes.unassigned"))
 	case n.Act == hotline.NoteAssigns:
-		list = append(list, p.Text("notes.assigned", "officer", OneLine(n.Owner)))
+		list = append(list, p.Text("notes.assigned", "officer", prose.OneLine(n.Owner)))
 	case n.Act == hotline.NoteCalls:
 		list = append(list, p.Text("notes.called"))
 	case n.Withdraws:
@@ -88,10 +89,10 @@ func (p *Formatter) CallLines(c *desk.CallView) []string {
 	if len(c.Who) == 0 {
 		return []string{p.Text("notes.nobody")}
 	}
-	list := []string{p.Text("notes.calling", "officer", OneLine(c.By), "time", p.Clock(c.At),
-		"officers", OneLine(strings.Join(c.Who, " ")))}
+	list := []string{p.Text("notes.calling", "officer", prose.OneLine(c.By), "time", p.Clock(c.At),
+		"officers", prose.OneLine(strings.Join(c.Who, " ")))}
 	if len(c.Unpaged) > 0 {
-		list = append(list, p.Text("notes.unpaged", "officers", OneLine(strings.Join(c.Unpaged, " "))))
+		list = append(list, p.Text("notes.unpaged", "officers", prose.OneLine(strings.Join(c.Unpaged, " "))))
 	}
 	return list
 }

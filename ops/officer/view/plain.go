@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/history"
 )
 
 // JSONValue converts a protocol value to maps, lists, numbers and strings for JSON output. Ids and
@@ -100,19 +101,19 @@ func structToJSONValue(v reflect.Value) any {
 // BodyJSONValue returns a body as JSONValue does, but with names in place of the numeric codes that
 // describe the incident.
 func BodyJSONValue(b hotline.Body) any {
-	m, ok := JSONValue(copyWithoutObservations(b)).(map[string]any)
+	m, ok := JSONValue(history.CopyWithoutObservations(b)).(map[string]any)
 	if !ok {
 		return nil
 	}
 	if a, ok := b.(*hotline.Admission); ok {
 		m["excerpts"] = openExcerptsForJSON(a)
 	}
-	if t := TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
+	if t := history.TrafficOf(b); len(t.Rows) > 0 || t.Omitted > 0 {
 		// JSON shows observations under this key, whichever way the suite encodes them.
 		m["observations"] = JSONValue(t)
 	}
 	replaceCodesWithWords(m, b)
-	if facts := FactsOf(b); facts != nil {
+	if facts := history.FactsOf(b); facts != nil {
 		m["facts"] = replaceCodesWithWords(JSONValue(facts).(map[string]any), facts)
 	}
 	return m

@@ -6,6 +6,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Report is what a printed report says about one case, or about a period of the watch.
@@ -23,7 +25,7 @@ type Report struct {
 	// hold only the items of that case. To that of a period, the caller adds Open.Unsent.
 	Open   Overview
 	Status desk.StatusView
-	// Ours holds that list's tasks for our party, and Theirs those for which it waits, the most
+	// Ours holds that list's tasks for our party, and OwedByThem those for which it waits, the most
 	// urgent first.
 	Ours, Theirs []Task
 	Notes        bool // the page shows our internal notes
@@ -82,9 +84,9 @@ func (p *Formatter) CaseTitle(h *hotline.Header, body hotline.Body, reader hotli
 		return p.Text("console.case-passed-on", "parties", p.PartyNames(h.To), "title", p.CaseTitle(&plain, body, reader))
 	}
 	if d, ok := body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
-		return p.Text("console.case-hit", "what", Cut(OneLine(d.Hit.Signatures[0]), titleColumns))
+		return p.Text("console.case-hit", "what", prose.Cut(prose.OneLine(d.Hit.Signatures[0]), titleColumns))
 	}
-	if title := TitleOf(body); title != "" {
+	if title := history.TitleOf(body); title != "" {
 		return title
 	}
 	if a, ok := body.(*hotline.Assessment); ok && a.Note != "" {
@@ -92,7 +94,7 @@ func (p *Formatter) CaseTitle(h *hotline.Header, body hotline.Body, reader hotli
 	}
 	if q, ok := body.(*hotline.Inquiry); ok {
 		// An inquiry about a sensor's hit begins with times, which make a poor title.
-		if rows := TrafficOf(q).Rows; len(rows) > 0 && rows[0].Source != "" {
+		if rows := history.TrafficOf(q).Rows; len(rows) > 0 && rows[0].Source != "" {
 			return p.Text("console.case-traffic", "source", rows[0].Source)
 		}
 	}

@@ -1,56 +1,21 @@
 package view
 
 import (
-	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 )
 
 // Requests holds the progress of the requests in an inquiry. Each result is a party's own claim.
 type Requests struct {
-	Inquiry hotline.ID   `json:"inquiry"`
-	Parties []ReplyState `json:"parties"`
-	Next    *Step        `json:"next,omitempty"` // nil if nothing is left for our party to do
+	Inquiry hotline.ID           `json:"inquiry"`
+	Parties []history.ReplyState `json:"parties"`
+	Next    *Step                `json:"next,omitempty"` // nil if nothing is left for our party to do
 	// Absent holds the parties that owe us a last reply, and can no longer give it.
 	Absent []casefile.Absence `json:"-"`
-}
-
-// ReplyState is the progress of the requests to one party: the outcomes that it has reported, and
-// whether the asking party has confirmed that the traffic ended.
-type ReplyState struct {
-	Party     hotline.Party        `json:"party"`
-	Outcomes  []Outcome            `json:"outcomes"`
-	Reply     *hotline.ID          `json:"reply,omitempty"` // the final reply, or else the newest
-	Final     bool                 `json:"final"`
-	Preserved hotline.Time         `json:"preserved,omitempty"`
-	LeadsTo   hotline.Party        `json:"leads_to,omitempty"`
-	Ground    string               `json:"ground,omitempty"`
-	Traffic   hotline.Confirmation `json:"confirms,omitempty"`
-	TLP       hotline.TLP          `json:"tlp,omitempty"` // the strictest label of the replies and the confirmation
-	// OwnRefusal is set in a result to pass back, if a refusal in it is not the further party's.
-	OwnRefusal bool `json:"-"`
-	// AsNotFound holds those results of further parties that we report to the asker as "not found".
-	// That is their own "not found", and also "not our network".
-	AsNotFound []hotline.Result `json:"-"`
-	// Earlier has, beside a refusal, the last further state and date of preservation that a reply
-	// named. A refusal that is passed back replaces those outcomes, but does not make them untrue.
-	Earlier hotline.Reply `json:"-"`
-}
-
-// Outcome is a request with its result, which is zero while the request is open.
-type Outcome struct {
-	Request hotline.Request `json:"request"`
-	Result  hotline.Result  `json:"result,omitempty"`
-}
-
-// AnyRequestHasResult reports whether any request has the result r.
-func (x *ReplyState) AnyRequestHasResult(r hotline.Result) bool {
-	return slices.ContainsFunc(x.Outcomes, func(o Outcome) bool { return o.Result == r })
 }
 
 // Step is what our party should do next about an inquiry.
@@ -72,7 +37,7 @@ func (p *Fields) addRequestCodes(h *hotline.Header) {
 		lines = append(lines, p.Fact("request", int(r)))
 	}
 	for _, o := range h.Outcomes {
-		lines = append(lines, p.outcomeLine(Outcome{o.Request, o.Result}))
+		lines = append(lines, p.outcomeLine(history.Outcome{o.Request, o.Result}))
 	}
 	switch {
 	case len(h.Requests) > 0:
@@ -86,7 +51,7 @@ func (p *Fields) addRequestCodes(h *hotline.Header) {
 	}
 }
 
-func (p *Fields) outcomeLine(o Outcome) string {
+func (p *Fields) outcomeLine(o history.Outcome) string {
 	result := p.Say("no-outcome-yet")
 	if o.Result != 0 {
 		result = p.Fact("result", int(o.Result))
@@ -98,7 +63,7 @@ func (p *Fields) outcomeLine(o Outcome) string {
 // question cites.
 func (p *Fields) formatRequestHistory(counts []hotline.RequestCountRow) (lines []string) {
 	for _, r := range counts {
-		line := decimal(r.Count) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
+		line := decimal(r.Count) + " × " + p.outcomeLine(history.Outcome{r.Request, r.Result})
 		if r.Confirms != 0 {
 			line += " " + p.Say("asker-states", "text", p.Fact("confirmation", int(r.Confirms)))
 		}
@@ -154,10 +119,4 @@ func (p *Formatter) NextActionText(s *Step) string {
 		do = "confirm-end"
 	}
 	return p.Say("step-"+do, "party", string(s.Party))
-}
-
-// OutcomesAsText returns outcomes and a confirmation in words. It is the text of a statement to
-// which the officer added no words.
-func OutcomesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirmationCode hotline.Confirmation) string {
-	return prose.OutcomesAsText(b, outcomes, confirmationCode)
 }

@@ -23,10 +23,10 @@ type Overview struct {
 	// The other parts are slow to read, and no alarm may wait for them. So the caller adds them,
 	// and appends their errors to Unread.
 
-	// Attacks and UnreadCases are the results of officer.Reader.Attacks.
+	// Attacks and UnreadCases are the results of cases.Reader.Attacks.
 	Attacks     []Attack
 	UnreadCases int
-	// Business and OlderBusiness are the results of officer.Reader.Business.
+	// Business and OlderBusiness are the results of cases.Reader.Business.
 	Business      []Task
 	OlderBusiness map[hotline.Party]int
 	Unsent        []UnsentList // what this machine has still to send of a flood
@@ -99,9 +99,9 @@ func (p *Formatter) taskName(t *Task) string {
 		return p.Text("console.carry-colleague", "party", p.PartyNames(addressees), "officer", strings.Join(t.Item.Who, ", "))
 	case t.AlsoTo != nil:
 		return p.Text("console.carry-give-each", "parties", p.PartyNames(addressees),
-			"id", t.Subject.Short(), "folder", OneLine(filepath.Dir(t.File)))
+			"id", t.Subject.Short(), "folder", prose.OneLine(filepath.Dir(t.File)))
 	case t.File != "":
-		return p.Text("console.carry-give", "party", party, "file", OneLine(t.File))
+		return p.Text("console.carry-give", "party", party, "file", prose.OneLine(t.File))
 	case t.ToCarry:
 		return p.Text("console.carry-write", "party", party)
 	case t.Stop:

@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"net/netip"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,53 +12,16 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 )
 
-// TrafficOf is like hotline.TrafficOf, and also reads the body of an automatic alert.
-func TrafficOf(b hotline.Body) hotline.Traffic {
-	if carried, ok := b.(*CarriedBody); ok {
-		b = carried.asAssessment()
-	}
-	return hotline.TrafficOf(b)
-}
-
-func (b *CarriedBody) asAssessment() *hotline.Assessment {
-	return &hotline.Assessment{Facts: b.Facts, Note: b.Note, Traffic: b.Traffic}
-}
-
-// copyWithoutObservations returns a body without its observations. Before suite 3 these are stored
-// among the indicators or in the text, where a reader or a tool would misread them.
-func copyWithoutObservations(b hotline.Body) hotline.Body {
-	if t := TrafficOf(b); len(t.Rows) == 0 && t.Omitted == 0 {
-		return b
-	}
-	v := reflect.New(reflect.TypeOf(b).Elem())
-	v.Elem().Set(reflect.ValueOf(b).Elem())
-	rest := v.Interface().(hotline.Body)
-	if typed := v.Elem().FieldByName("Traffic"); !typed.IsNil() {
-		typed.SetZero()
-		return rest
-	}
-	switch x := rest.(type) {
-	case *CarriedBody:
-		_, x.Facts.Indicators = hotline.SplitTraffic(x.Facts.Indicators)
-		return x
-	case *hotline.Information:
-		if x.Facts != nil {
-			x.Facts = new(*x.Facts)
-		}
-	}
-	// Setting an empty list of observations cannot fail.
-	_ = new(hotline.Convention).SetTraffic(rest, hotline.Traffic{}, nil)
-	return rest
-}
-
 // addTraffic adds observations as a table with a line for each row.
 func (p *Fields) addTraffic(b hotline.Body) *Fields {
-	if lines := p.TrafficLines(TrafficOf(b)); len(lines) > 0 {
+	if lines := p.TrafficLines(history.TrafficOf(b)); len(lines) > 0 {
 		p.addQuote("observations", p.Label("observations"), strings.Join(lines, "\n"))
-		p.Rows[len(p.Rows)-1].Summary = sources.Summary(p.Book, b)
+		p.Rows[len(p.Rows)-1].Summary = sources.FloodSummary(p.Book, b)
 	}
 	return p
 }
@@ -82,14 +44,14 @@ func (p *Formatter) TrafficLines(t hotline.Traffic) (lines []string) {
 	}
 	for _, row := range table {
 		for i, cell := range row {
-			widths[i] = max(widths[i], Width(cell))
+			widths[i] = max(widths[i], prose.Width(cell))
 		}
 	}
 	for _, row := range table {
 		var line strings.Builder
 		for i, cell := range row {
 			if widths[i] > 0 {
-				line.WriteString(cell + strings.Repeat(" ", widths[i]-Width(cell)+1))
+				line.WriteString(cell + strings.Repeat(" ", widths[i]-prose.Width(cell)+1))
 			}
 		}
 		if len(t.Rows) > 0 {
@@ -133,9 +95,9 @@ func SamplesIn(f *casefile.File) (samples []Sample) {
 		if !answers.IsList(list) || of == nil || of.From != list.From || sources.IsTakenBack(f, of) {
 			continue
 		}
-		if t := TrafficOf(of.Body); t.Omitted > 0 {
+		if t := history.TrafficOf(of.Body); t.Omitted > 0 {
 			shown := uint64(len(t.Rows))
-			samples = append(samples, Sample{of.ID, list.ID, shown, shown + t.Omitted, sources.LastSeen(f, of)})
+			samples = append(samples, Sample{of.ID, list.ID, shown, shown + t.Omitted, sources.LastTraffic(f, of)})
 		}
 	}
 	slices.Reverse(samples) // of two with the same traffic, the later one comes first

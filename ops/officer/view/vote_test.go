@@ -26,12 +26,12 @@ func TestLargeVoteNamesEachStateOnce(t *testing.T) {
 			votes.Positions = append(votes.Positions, hotline.Stand{Party: party, State: hotline.StandUnread})
 		}
 	}
-	row := business.Row{Header: new(hotline.Header), Body: new(hotline.Question), Count: votes}
+	row := business.BusinessRow{Header: new(hotline.Header), Body: new(hotline.Question), Count: votes}
 	for _, l := range codebook.Languages {
 		p := &view.Formatter{Book: codebook.Open(l)}
 		lines := row.Lines(p)
 		all := fmt.Sprint(lines)
-		if len(lines) != 6 || lines[0].Text != business.Verdict(p, votes, 1) {
+		if len(lines) != 6 || lines[0].Text != business.VoteVerdict(p, votes, 1) {
 			t.Errorf("%s: %s", l, all)
 		}
 		for _, party := range append(votes.Asked, votes.From) {

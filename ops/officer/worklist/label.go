@@ -25,7 +25,7 @@ func TaskUpTo(t *view.Task, ceiling hotline.TLP) (part *view.Task, isWhole bool)
 	part.Business = new(*t.Business)
 	part.Business.Count = nil
 	part.Business.Answers = slices.DeleteFunc(slices.Clone(t.Business.Answers),
-		func(a business.Answer) bool { return !allows(a.Label) })
+		func(a business.BusinessAnswer) bool { return !allows(a.Label) })
 	part.Quoted = 0
 	for _, a := range part.Business.Answers {
 		part.Quoted = hotline.StrictestTLP(part.Quoted, a.Label)

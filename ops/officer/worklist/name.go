@@ -20,23 +20,23 @@ func (it *Item) Name(f *view.Formatter) string {
 	switch x := it.Notice; {
 	case it.Task != nil:
 		return f.TaskName(it.Task)
-	case it.Kind == Attack:
+	case it.Kind == AttackItem:
 		return f.Text("console.attacks")
-	case it.Kind == MarkedCase:
+	case it.Kind == MarkedCaseItem:
 		return strings.Join(f.Marks(it.Marked.Marks), "; ")
-	case it.Kind == UnsentList:
+	case it.Kind == UnsentListItem:
 		return it.Unsent.Text(f)
-	case it.Kind == Hits:
+	case it.Kind == HitsItem:
 		return f.Text("console.shift-hits", "count", strconv.FormatUint(x.Count, 10))
-	case it.Kind == Amendment:
+	case it.Kind == AmendmentItem:
 		said := prose.Amendment(f.Book, x, f.Clock(x.ValidFrom))
 		return strings.TrimSpace(said.Title + " " + said.Urgent)
 	case x.Cause == desk.CauseDraft:
-		return f.Text("attention.draft", "officers", view.OneLine(strings.Join(x.Who, " ")))
+		return f.Text("attention.draft", "officers", prose.OneLine(strings.Join(x.Who, " ")))
 	case x.Cause == desk.CauseFinding || x.Cause == desk.CauseSuspension:
 		return f.First(codebook.Key("finding."+cmp.Or(string(x.Reason), string(x.Cause))), "finding.alarm")
 	}
-	return cmp.Or(f.Trouble(it.Notice), view.OneLine(string(it.Notice.Cause)))
+	return cmp.Or(f.Trouble(it.Notice), prose.OneLine(string(it.Notice.Cause)))
 }
 
 // SayOlderBusiness returns a sentence for each party of which older business was not read. That
@@ -50,7 +50,9 @@ func (l *List) SayOlderBusiness(f *view.Formatter) (lines []string) {
 
 // IsFinding reports whether an item is a readiness finding. Screens that have the readiness report
 // show that instead.
-func (it *Item) IsFinding() bool { return it.Kind == Notice && it.Notice.Cause == desk.CauseFinding }
+func (it *Item) IsFinding() bool {
+	return it.Kind == NoticeItem && it.Notice.Cause == desk.CauseFinding
+}
 
 // IsBesideHandover reports whether a handover leaves an item out: its own draft, and the readiness
 // findings, which are the technician's and which the successor's desk shows by itself.

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -15,32 +16,32 @@ const soon = hotline.Time(24 * 3600_000)
 // sectionOf gives an item its section.
 func (l *List) sectionOf(it *Item) Section {
 	switch it.Kind {
-	case Task, Business:
+	case TaskItem, BusinessItem:
 		return l.sectionOfTask(it)
-	case Attack:
+	case AttackItem:
 		if slices.ContainsFunc(RowsOf(it.Attack), l.needsUs) {
-			return Ours
+			return OursSection
 		}
-		return Waiting
-	case MarkedCase:
-		return Waiting // what is owed in it has items of its own
-	case UnsentList:
-		return Ours
-	case Hits:
+		return WaitingSection
+	case MarkedCaseItem:
+		return WaitingSection // what is owed in it has items of its own
+	case UnsentListItem:
+		return OursSection
+	case HitsItem:
 		if l.MayTriage || l.pagesUrgently(it.Notice) {
-			return Ours
+			return OursSection
 		}
-	case Amendment:
+	case AmendmentItem:
 		if it.Notice.Duty.Urgency().IsUrgent() {
-			return Ours // whoever reads it must reach an authority
+			return OursSection // whoever reads it must reach an authority
 		}
-		return Later
-	case Notice:
+		return LaterSection
+	case NoticeItem:
 		if l.pagesUrgently(it.Notice) {
-			return Ours
+			return OursSection
 		}
 	}
-	return Colleague
+	return ColleagueSection
 }
 
 func (l *List) sectionOfTask(it *Item) Section {
@@ -48,18 +49,18 @@ func (l *List) sectionOfTask(it *Item) Section {
 	ringsForColleague := t.Action == 0 && (t.Class == hotline.DutyAcknowledge || t.Item.Step == desk.StepTelephone)
 	// The convention may allow days for the answer to an urgent request, but its author waits now.
 	canWait := l.ActBy(t) > l.now+soon && !t.Stop && !t.Urgency().IsUrgent()
-	isOwedByUs := t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+	isOwedByUs := t.Class != 0 && history.WhoOwes(t.Class) == history.OwedByUs || t.Item.Step == desk.StepWrite
 	switch {
 	case it.Rings && !ringsForColleague:
-		return Alarm
+		return AlarmSection
 	case it.isOwn && canWait:
-		return Later
+		return LaterSection
 	case it.isOwn:
-		return Ours
+		return OursSection
 	case isOwedByUs, t.Signer != "", t.Item.Cause == desk.CauseDirector:
-		return Colleague
+		return ColleagueSection
 	}
-	return Waiting
+	return WaitingSection
 }
 
 // ActBy returns the time by which a task should be done, or 0. That is its deadline, unless it is
@@ -112,8 +113,8 @@ func forbidsCalm(it Item) bool {
 	isLoud := it.Rings && it.Task.AlarmSound() != view.RingChime
 	// Nobody can end an attack with a party that has left, so it would forbid calm for a month.
 	canEnd := func(a view.Attack) bool { return !a.First.Absence.HasLeft() }
-	isAttack := it.Kind == Attack && slices.ContainsFunc(RowsOf(it.Attack), canEnd)
-	return it.Section == Alarm || it.Section == Ours || isAttack || isLoud
+	isAttack := it.Kind == AttackItem && slices.ContainsFunc(RowsOf(it.Attack), canEnd)
+	return it.Section == AlarmSection || it.Section == OursSection || isAttack || isLoud
 }
 
 // IsComplete reports whether every part was read in full, from a node that has caught up.
@@ -129,11 +130,11 @@ func (l *List) PressesColleague() bool {
 
 // Presses reports whether an item that does not ring is a reason for PressesColleague.
 func (l *List) Presses(it Item) bool {
-	return l.isPressingBusiness(it) || it.Task != nil && it.Section == Colleague && NeedsColleague(*it.Task)
+	return l.isPressingBusiness(it) || it.Task != nil && it.Section == ColleagueSection && NeedsColleague(*it.Task)
 }
 
 func (l *List) isPressingBusiness(it Item) bool {
-	if it.Kind != Business || it.Section != Colleague {
+	if it.Kind != BusinessItem || it.Section != ColleagueSection {
 		return false
 	}
 	actBy := l.ActBy(it.Task)
@@ -143,7 +144,7 @@ func (l *List) isPressingBusiness(it Item) bool {
 
 // NeedsColleague reports whether a task is ours and presses, but this officer cannot do it.
 func NeedsColleague(t view.Task) bool {
-	ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+	ours := t.Signer != "" || t.Class != 0 && history.WhoOwes(t.Class) == history.OwedByUs || t.Item.Step == desk.StepWrite
 	if step := casefile.Action(t.Item.Cause); step == casefile.Confirm || step == casefile.ConfirmEnd {
 		return false // We watch the traffic, and that can take days.
 	}
@@ -161,7 +162,7 @@ func (l *List) CountOurTurn() (count uint64) {
 	theirs := slices.DeleteFunc(slices.Clone(l.Attacks), l.needsUs)
 	isTold := func(t *view.Task) bool { return t.IsToldBy(ours) || t.Class == 0 && t.IsToldBy(theirs) }
 	for _, it := range slices.Concat(l.Items, l.InRows) {
-		if it.Section == Ours && it.Task != nil && !it.Follows && !isTold(it.Task) {
+		if it.Section == OursSection && it.Task != nil && !it.Follows && !isTold(it.Task) {
 			count++
 		}
 	}

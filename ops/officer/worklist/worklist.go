@@ -18,28 +18,28 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Kind says what an item is, and so which of its fields are set.
-type Kind uint8
+// ItemKind says what an item is, and so which of its fields are set.
+type ItemKind uint8
 
 // The kinds of item.
 const (
-	Task       Kind = iota // a duty, a draft, a setback or the next step of a case; it has Task
-	Business               // a notice, a vote or the like; it has Task, which may be the duty to reply
-	Attack                 // one attack, or all requests about one flood; it has Attack
-	MarkedCase             // a case that is disputed or late; it has Marked
-	UnsentList             // it has Unsent
-	Hits                   // the sensor hits that wait; Notice has their number
-	Amendment              // a new version of the convention; it has Notice
-	// Notice is what else the group lists: a readiness finding, a suspended key, a draft that this
-	// officer cannot read, or something that only a newer node knows. It has Notice.
-	Notice
+	TaskItem       ItemKind = iota // a duty, a draft, a setback or the next step of a case; it has TaskItem
+	BusinessItem                   // a notice, a vote or the like; it has TaskItem, which may be the duty to reply
+	AttackItem                     // one attack, or all requests about one flood; it has AttackItem
+	MarkedCaseItem                 // a case that is disputed or late; it has Marked
+	UnsentListItem                 // it has Unsent
+	HitsItem                       // the sensor hits that wait; NoticeItem has their number
+	AmendmentItem                  // a new version of the convention; it has NoticeItem
+	// NoticeItem is what else the group lists: a readiness finding, a suspended key, a draft that this
+	// officer cannot read, or something that only a newer node knows. It has NoticeItem.
+	NoticeItem
 	numKinds
 )
 
 var kindNames = [numKinds]string{"task", "business", "attack", "marked case", "unsent list", "hits", "amendment", "notice"}
 
 // String names a kind for tests and logs. It returns "" beyond the last kind.
-func (k Kind) String() string {
+func (k ItemKind) String() string {
 	if k >= numKinds {
 		return ""
 	}
@@ -51,11 +51,11 @@ type Section uint8
 
 // The sections, in the order of a list.
 const (
-	Alarm     Section = iota + 1 // it rings until this officer acts
-	Ours                         // this officer must act soon
-	Colleague                    // our party must act, and this officer cannot
-	Waiting                      // another party must act, or nobody
-	Later                        // this officer must act, but has more than a day
+	AlarmSection     Section = iota + 1 // it rings until this officer acts
+	OursSection                         // this officer must act soon
+	ColleagueSection                    // our party must act, and this officer cannot
+	WaitingSection                      // another party must act, or nobody
+	LaterSection                        // this officer must act, but has more than a day
 )
 
 // String names a section for tests and logs.
@@ -65,7 +65,7 @@ func (s Section) String() string {
 
 // Item is one thing that is open.
 type Item struct {
-	Kind    Kind
+	Kind    ItemKind
 	Section Section
 	Status  hotline.Status
 	// Precedence says how soon somebody must act. It is 0 if nothing says so, as for a report that
@@ -106,23 +106,23 @@ func (l *List) Self() hotline.Party { return l.self }
 // Now returns the group's time at which the list was made.
 func (l *List) Now() hotline.Time { return l.now }
 
-// New makes the list from the parts that were read for a status. now is the group's time.
-func New(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
+// NewList makes the list from the parts that were read for a status. now is the group's time.
+func NewList(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
 	l := &List{Overview: o, self: status.Party, now: now}
 	l.Items = Alarms(&o.Agenda, o.Attacks)
 	rows := view.FoldCards(o.Attacks)
 	for n := range rows {
 		a := &rows[n]
-		l.add(Item{Kind: Attack, Attack: a, Status: a.Status, Precedence: a.Precedence, TLP: a.TLP, Case: &a.ID})
+		l.add(Item{Kind: AttackItem, Attack: a, Status: a.Status, Precedence: a.Precedence, TLP: a.TLP, Case: &a.ID})
 	}
 	l.addTasks(rows)
 	for n := range o.Unsent {
-		l.add(Item{Kind: UnsentList, Unsent: &o.Unsent[n], Status: o.Unsent[n].Status})
+		l.add(Item{Kind: UnsentListItem, Unsent: &o.Unsent[n], Status: o.Unsent[n].Status})
 	}
 	l.addNotices(status)
 	for n := range o.Marked {
 		c := &o.Marked[n]
-		it := Item{Kind: MarkedCase, Marked: c, Status: c.Marks[0].Status, Case: &c.ID}
+		it := Item{Kind: MarkedCaseItem, Marked: c, Status: c.Marks[0].Status, Case: &c.ID}
 		if c.Header != nil {
 			it.TLP = c.Header.TLP
 		}
@@ -150,7 +150,7 @@ func Alarms(a *view.Agenda, attacks []view.Attack) (items []Item) {
 		answers[floodOf(&a.Alarms[n], attacks)]++
 	}
 	for n := range a.Alarms {
-		it := itemOf(Task, &a.Alarms[n])
+		it := itemOf(TaskItem, &a.Alarms[n])
 		it.Rings = true
 		if flood := floodOf(it.Task, attacks); answers[flood] > 1 {
 			it.Flood = flood
@@ -188,7 +188,7 @@ func (l *List) add(it Item) {
 	l.Items = append(l.Items, it)
 }
 
-func itemOf(k Kind, t *view.Task) Item {
+func itemOf(k ItemKind, t *view.Task) Item {
 	return Item{Kind: k, Task: t, Status: t.Status, Precedence: PrecedenceOf(t), TLP: t.TLP(), Case: t.Case}
 }
 
@@ -196,20 +196,20 @@ func itemOf(k Kind, t *view.Task) Item {
 func (l *List) addTasks(rows []view.Attack) {
 	var items, resting []Item
 	for n := range l.Tasks {
-		items = append(items, l.taskItem(Task, &l.Tasks[n], true))
+		items = append(items, l.taskItem(TaskItem, &l.Tasks[n], true))
 	}
 	for n := range l.Waits {
-		items = append(items, l.taskItem(Task, &l.Waits[n], false))
+		items = append(items, l.taskItem(TaskItem, &l.Waits[n], false))
 	}
 	for _, t := range l.Business {
 		if t.Business.HasEnded(l.now) {
 			continue
 		}
 		n := slices.IndexFunc(items, func(it Item) bool { return isAbout(it.Task, &t) })
-		switch it := l.taskItem(Business, &t, t.Action != 0); {
+		switch it := l.taskItem(BusinessItem, &t, t.Action != 0); {
 		case n >= 0:
-			items[n] = l.taskItem(Business, withBusiness(*items[n].Task, &t), items[n].isOwn)
-		case it.Section == Waiting:
+			items[n] = l.taskItem(BusinessItem, withBusiness(*items[n].Task, &t), items[n].isOwn)
+		case it.Section == WaitingSection:
 			resting = append(resting, it) // in the order in which the parties take turns
 		default:
 			items = append(items, it)
@@ -219,7 +219,7 @@ func (l *List) addTasks(rows []view.Attack) {
 	slices.SortStableFunc(items, func(x, y Item) int { return CompareTasks(&x, &y) })
 	for _, it := range slices.Concat(items, resting) {
 		isOnCard := slices.ContainsFunc(rows, func(a view.Attack) bool { return a.Card.Holds(it.Task) })
-		if it.Kind == Task && (isOnCard || it.Task.IsToldBy(l.Attacks)) {
+		if it.Kind == TaskItem && (isOnCard || it.Task.IsToldBy(l.Attacks)) {
 			l.InRows = append(l.InRows, it)
 		} else {
 			l.Items = append(l.Items, it)
@@ -227,7 +227,7 @@ func (l *List) addTasks(rows []view.Attack) {
 	}
 }
 
-func (l *List) taskItem(k Kind, t *view.Task, isOwn bool) Item {
+func (l *List) taskItem(k ItemKind, t *view.Task, isOwn bool) Item {
 	it := itemOf(k, t)
 	it.isOwn = isOwn
 	it.Section = l.sectionOf(&it)
@@ -237,7 +237,7 @@ func (l *List) taskItem(k Kind, t *view.Task, isOwn bool) Item {
 // isAbout reports whether a task is our one duty to answer the call or the request for help of a
 // row. After an interim answer, that is the duty's subject.
 func isAbout(duty, row *view.Task) bool {
-	isReply := func(a business.Answer) bool { return a.ID == duty.Subject }
+	isReply := func(a business.BusinessAnswer) bool { return a.ID == duty.Subject }
 	isAnswer := duty.Class == hotline.DutyConsult || duty.Class == hotline.DutyAssist
 	return isAnswer && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
 		(duty.Subject == row.Subject || slices.ContainsFunc(row.Business.Answers, isReply))
@@ -260,7 +260,7 @@ func ChangesBusiness(k hotline.Kind) bool {
 
 // Rests reports whether an item is business about which our party needs to do nothing. Screens give
 // it a heading of its own, since we wait for nothing either.
-func Rests(it Item) bool { return it.Kind == Business && it.Section == Waiting }
+func Rests(it Item) bool { return it.Kind == BusinessItem && it.Section == WaitingSection }
 
 // CompareTasks orders two items that have a task and do not ring, also of different conventions.
 func CompareTasks(x, y *Item) int {
@@ -268,9 +268,9 @@ func CompareTasks(x, y *Item) int {
 	switch {
 	case x.Section != y.Section:
 		return cmp.Compare(x.Section, y.Section)
-	case x.Section == Later:
+	case x.Section == LaterSection:
 		return view.CompareDeadlines(a, b)
-	case x.Section == Ours && a.Rank != b.Rank:
+	case x.Section == OursSection && a.Rank != b.Rank:
 		return a.Rank - b.Rank
 	}
 	return cmp.Or(view.CompareUrgency(a, b), view.CompareDeadlines(a, b))
@@ -305,7 +305,7 @@ func (l *List) addNotices(status *desk.StatusView) {
 	items := view.AttentionFromStatus(status).Items
 	for n := range items {
 		x := &items[n]
-		it := Item{Kind: Notice, Notice: x, Status: x.Duty.Status, Precedence: x.Duty.Precedence, Case: x.Duty.Case}
+		it := Item{Kind: NoticeItem, Notice: x, Status: x.Duty.Status, Precedence: x.Duty.Precedence, Case: x.Duty.Case}
 		switch {
 		case x.Cause == desk.CauseHit:
 			hits.Count = max(hits.Count, x.Count)
@@ -313,14 +313,14 @@ func (l *List) addNotices(status *desk.StatusView) {
 				hits.Duty, hits.Who = x.Duty, x.Who
 			}
 		case x.Version != 0:
-			it.Kind = Amendment
+			it.Kind = AmendmentItem
 			notices = append(notices, it)
 		case x.Cause == desk.CauseDraft && !l.hasTask(x), IsNotice(x):
 			notices = append(notices, it)
 		}
 	}
 	if hits.Count > 0 {
-		l.add(Item{Kind: Hits, Notice: hits, Status: hotline.Actual})
+		l.add(Item{Kind: HitsItem, Notice: hits, Status: hotline.Actual})
 	}
 	for _, it := range notices {
 		if !l.hasAdmission(it.Notice) {

@@ -72,7 +72,7 @@ func (a *Amendment) Changes(b *codebook.Book) (list []string) {
 		}
 	}
 	list = append(list, b.Text("convention.signers", "parties", b.List(signers)))
-	return append(list, articles.Changes(b, &previous.Convention, a.Convention)...)
+	return append(list, articles.ChangedArticles(b, &previous.Convention, a.Convention)...)
 }
 
 // SuiteWarning returns a warning if raw is a version of the convention that has a later suite than

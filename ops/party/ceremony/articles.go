@@ -10,7 +10,7 @@ import (
 type Article = articles.Article
 
 // Articles returns all that a version agrees, in the language of b, except what Heading says.
-func Articles(b *codebook.Book, c *hotline.Convention) []Article { return articles.Of(b, c) }
+func Articles(b *codebook.Book, c *hotline.Convention) []Article { return articles.Articles(b, c) }
 
 // Heading says which version c is, and from when it is in force.
-func Heading(b *codebook.Book, c *hotline.Convention) string { return articles.Heading(b, c) }
+func Heading(b *codebook.Book, c *hotline.Convention) string { return articles.ConventionHeading(b, c) }

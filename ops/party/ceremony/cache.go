@@ -34,7 +34,7 @@ type knownDocument struct {
 func sha256Hex(raw []byte) string { return hotline.ID(sha256.Sum256(raw)).String() }
 
 // maxKnown limits a file of known documents in bytes.
-const maxKnown = 256 * MaxDocumentFiles
+const maxKnown = 256 * chain.MaxFiles
 
 // LoadKnown is like OpenDocuments, but caches the verification result in the file known, for
 // programs that start often. While dir holds the same documents, later calls skip the convention's
@@ -73,7 +73,7 @@ func LoadKnown(dir string, pin hotline.ID, known string) (*Documents, error) {
 // loadCachedDocuments returns the documents in dir if they match the cache exactly, and nil
 // otherwise.
 func loadCachedDocuments(dir string, pin hotline.ID, known string) *Documents {
-	text, err := ReadFile(known, maxKnown)
+	text, err := chain.ReadFile(known, maxKnown)
 	if err != nil {
 		return nil
 	}
@@ -90,7 +90,7 @@ func loadCachedDocuments(dir string, pin hotline.ID, known string) *Documents {
 			read: map[hotline.Party][]*hotline.SignedDirectory{}}}
 	conventions, left := map[uint64][]byte{}, maps.Clone(set.Files)
 	for _, path := range paths {
-		raw, err := ReadFile(path, hotline.MaxDocument)
+		raw, err := chain.ReadFile(path, hotline.MaxDocument)
 		if err != nil {
 			return nil
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -29,7 +30,7 @@ func writeConvention(tb testing.TB, n int) (dir string, parties []*hotlinetest.P
 
 func writeFile(tb testing.TB, dir, name string, raw []byte) {
 	tb.Helper()
-	if err := os.WriteFile(filepath.Join(dir, name+DocumentExt), raw, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, name+chain.Ext), raw, 0o600); err != nil {
 		tb.Fatal(err)
 	}
 }
@@ -101,7 +102,7 @@ func TestKnownDocuments(t *testing.T) {
 			t.Errorf("a damaged document: %v, %v", d, err)
 		}
 	}
-	if err := os.Remove(filepath.Join(dir, "second"+DocumentExt)); err != nil {
+	if err := os.Remove(filepath.Join(dir, "second"+chain.Ext)); err != nil {
 		t.Fatal(err)
 	}
 	load(true)

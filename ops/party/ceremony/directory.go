@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -71,7 +72,7 @@ const officerTerm = 5 * 365 * 24 * time.Hour
 // LoadPage reads a Page from strict TOML. Relative paths in it are resolved against the file's
 // directory.
 func LoadPage(partyFilePath string) (*Page, error) {
-	text, err := ReadFile(partyFilePath, MaxPage)
+	text, err := chain.ReadFile(partyFilePath, MaxPage)
 	if err != nil {
 		return nil, err
 	}

@@ -16,12 +16,6 @@ import (
 	"example.org/hotline/hotline/chain"
 )
 
-// MaxDocumentFiles limits the *.cbor files in a folder of documents.
-const MaxDocumentFiles = chain.MaxFiles
-
-// DocumentExt is the extension of the files that LoadDocuments reads.
-const DocumentExt = chain.Ext
-
 // Documents holds verified convention versions and directories. The zero value holds none and
 // accepts any convention.
 type Documents struct {
@@ -66,12 +60,6 @@ func (d *Documents) Fault() error {
 	return fmt.Errorf("%d document files were skipped: copy each of them again, or remove it; the first is %w",
 		len(d.Refused), d.Refused[0])
 }
-
-// IsDocument reports whether name is a document's file name.
-func IsDocument(name string) bool { return chain.IsDocument(name) }
-
-// ReadFile reads a regular file of at most max bytes. Every error names the path.
-func ReadFile(path string, max int) ([]byte, error) { return chain.ReadFile(path, max) }
 
 // Pin makes Add refuse every convention except the one with this id. Call it before filling an
 // empty Documents with Add.
@@ -148,10 +136,6 @@ func LoadChain(paths []string, pin hotline.ID) (*Documents, error) {
 	}
 	return d, nil
 }
-
-// CompareDocuments orders documents for verification: conventions by version, then each party's
-// directories by number.
-func CompareDocuments(a, b *hotline.Statement) int { return chain.Compare(a, b) }
 
 // Convention returns the newest version, or nil.
 func (d *Documents) Convention() *hotline.SignedConvention {
@@ -241,9 +225,9 @@ func DocumentName(raw []byte) (string, error) {
 	}
 	switch h := st.Header; h.Kind {
 	case hotline.KindConvention:
-		return fmt.Sprintf("convention-%d%s", h.ConventionVersion, DocumentExt), nil
+		return fmt.Sprintf("convention-%d%s", h.ConventionVersion, chain.Ext), nil
 	case hotline.KindDirectory:
-		return fmt.Sprintf("directory-%s-%d%s", h.From, h.Directory, DocumentExt), nil
+		return fmt.Sprintf("directory-%s-%d%s", h.From, h.Directory, chain.Ext), nil
 	default:
 		return "", hotline.Refuse(hotline.CodeDocument, "this is a %s, neither a convention nor a directory", h.Kind)
 	}
@@ -277,7 +261,7 @@ func (d *Documents) Store(dir string) error {
 // replaces a file with different content: that error satisfies errors.Is(err, fs.ErrExist).
 func WriteDocument(path string, raw []byte) error {
 	isStored := func() bool {
-		old, err := ReadFile(path, hotline.MaxDocument)
+		old, err := chain.ReadFile(path, hotline.MaxDocument)
 		return err == nil && bytes.Equal(old, raw)
 	}
 	if isStored() {

@@ -50,7 +50,7 @@ func gatherDocumentsFS(root string, in fs.FS) (found []Gathered, err error) {
 	err = fs.WalkDir(in, ".", func(name string, e fs.DirEntry, err error) error {
 		place := filepath.Join(root, name)
 		switch seen++; {
-		case seen > docfs.MaxFiles:
+		case seen > docfs.MaxCarriedFiles:
 			return docfs.TooManyFiles(root)
 		case err != nil && name == ".":
 			return err
@@ -60,7 +60,7 @@ func gatherDocumentsFS(root string, in fs.FS) (found []Gathered, err error) {
 			if e.IsDir() {
 				return fs.SkipDir
 			}
-		case !e.IsDir() && IsDocument(e.Name()):
+		case !e.IsDir() && chain.IsDocument(e.Name()):
 			st, err := readDocumentFS(in, name)
 			if err != nil {
 				err = fmt.Errorf("%s: %w", place, err)
@@ -71,14 +71,14 @@ func gatherDocumentsFS(root string, in fs.FS) (found []Gathered, err error) {
 	})
 	if err == nil && len(found) == 0 {
 		err = hotline.Refuse(hotline.CodeDocument, "%s holds no document: the names of documents end with %s",
-			root, DocumentExt)
+			root, chain.Ext)
 	}
 	return found, err
 }
 
 // readDocumentFS reads a document of a directory or an archive.
 func readDocumentFS(in fs.FS, name string) (*hotline.Statement, error) {
-	raw, err := docfs.ReadFile(in, name, hotline.MaxDocument)
+	raw, err := docfs.ReadFileIn(in, name, hotline.MaxDocument)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
 )
 
@@ -86,7 +87,7 @@ func keyPaths(dir string, depth int) (paths []string, err error) {
 }
 
 func (r *Keyring) readKeyFile(path string) (*keyFile, error) {
-	data, err := ReadFile(path, keys.MaxFile)
+	data, err := chain.ReadFile(path, keys.MaxFile)
 	if err != nil {
 		return nil, err
 	}

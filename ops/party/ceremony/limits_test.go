@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/testnet/greedy"
 )
 
@@ -16,14 +17,14 @@ func TestWorkForAnArchiveIsLimited(t *testing.T) {
 	for want, file := range map[string][]byte{
 		"more than 100000 files":        greedy.ZIP(10_000, strings.Repeat("/a", 16), nil),
 		"more than 16 levels deep":      greedy.ZIP(2, strings.Repeat("/a", 30_000), nil),
-		"more than 32 MiB of documents": greedy.ZIP(1000, DocumentExt, make([]byte, 40<<10)),
+		"more than 32 MiB of documents": greedy.ZIP(1000, chain.Ext, make([]byte, 40<<10)),
 	} {
 		name := filepath.Join(t.TempDir(), "documents.zip")
 		err := os.WriteFile(name, file, 0o600)
 		if err != nil {
 			t.Fatal(err)
 		}
-		greedy.Within(t, want, func() { _, err = GatherDocuments(name) })
+		greedy.AllocatesWithin(t, want, func() { _, err = GatherDocuments(name) })
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%.200v, want %q", err, want)
 		}
@@ -37,7 +38,7 @@ func TestLargeFileIsNotRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	greedy.Within(t, "state", func() { _, err = ReadFile(name, 256<<20) })
+	greedy.AllocatesWithin(t, "state", func() { _, err = chain.ReadFile(name, 256<<20) })
 	if !strings.Contains(fmt.Sprint(err), "larger than") {
 		t.Errorf("got %v", err)
 	}

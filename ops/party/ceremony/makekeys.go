@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 )
 
 // The names of files that the ceremony makes. The group's key files are named by their purpose:
@@ -246,7 +247,7 @@ func Relock(path, to string, old, passphrase []byte, cost keys.Cost) error {
 
 // decryptKeyFile returns the bytes of a private key file, and the key in them.
 func decryptKeyFile(path string, passphrase []byte) (file []byte, key keys.Key, err error) {
-	if file, err = ReadFile(path, keys.MaxFile); err != nil {
+	if file, err = chain.ReadFile(path, keys.MaxFile); err != nil {
 		return nil, key, err
 	}
 	if key, err = keys.Decrypt(file, passphrase); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -236,7 +237,7 @@ func partyOfRoleName(name string) hotline.Party {
 // LoadPublicKey reads a public key file that was made for purpose. A file for another purpose is
 // refused with keys.ErrPurpose.
 func LoadPublicKey(path, purpose string) (*PublicKey, error) {
-	text, err := ReadFile(path, MaxPublicFile)
+	text, err := chain.ReadFile(path, MaxPublicFile)
 	if err != nil {
 		return nil, err
 	}
@@ -253,7 +254,7 @@ func LoadPublicKey(path, purpose string) (*PublicKey, error) {
 // InspectKey returns what a public or private key file says about its key. For a private file it
 // reads only the unencrypted header, which is unauthenticated and has no name.
 func InspectKey(path string) (k *PublicKey, private bool, err error) {
-	data, err := ReadFile(path, max(MaxPublicFile, keys.MaxFile))
+	data, err := chain.ReadFile(path, max(MaxPublicFile, keys.MaxFile))
 	if err != nil {
 		return nil, false, err
 	}

@@ -29,7 +29,7 @@ func TestExamplePagesWork(t *testing.T) {
 			t.Errorf("channel %s shows another timeout than the default", c.Pages[i].Name)
 		}
 	}
-	if got := strings.Join(slices.Compact(shown), " "); got != strings.Join(kinds.Names(), " ") {
+	if got := strings.Join(slices.Compact(shown), " "); got != strings.Join(kinds.PageKinds(), " ") {
 		t.Errorf("the example shows channels of kinds %s", got)
 	}
 }

@@ -18,8 +18,8 @@ import (
 
 // Limits on a folder or an archive.
 const (
-	MaxFiles    = 100_000  // files and folders
-	MaxUnpacked = 64 << 20 // bytes of all files in an archive that may be unpacked
+	MaxCarriedFiles = 100_000  // files and folders
+	MaxUnpacked     = 64 << 20 // bytes of all files in an archive that may be unpacked
 
 	maxDocuments = 32 << 20 // bytes of all documents in any archive
 	maxDepth     = 16       // levels of folders
@@ -57,7 +57,7 @@ func OpenWholeZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
 
 // OpenZIP opens an archive for reading its documents. Errors call it name.
 func OpenZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
-	archive, err := packed.OpenZIP(r, size, MaxFiles)
+	archive, err := packed.OpenZIP(r, size, MaxCarriedFiles)
 	if errors.Is(err, packed.ErrTooManyEntries) {
 		return nil, TooManyFiles(name)
 	} else if err != nil {
@@ -70,10 +70,10 @@ func OpenZIP(name string, r io.ReaderAt, size int64) (*zip.Reader, error) {
 	return archive, checkLimits(name, archive)
 }
 
-// TooManyFiles returns the error for a folder or archive with more than MaxFiles.
+// TooManyFiles returns the error for a folder or archive with more than MaxCarriedFiles.
 func TooManyFiles(root string) error {
 	return hotline.Refuse(hotline.CodeTooLarge,
-		"%s holds more than %d files: name the directory with the documents", root, MaxFiles)
+		"%s holds more than %d files: name the directory with the documents", root, MaxCarriedFiles)
 }
 
 // checkLimits limits what an archive unpacks to. As a file system it gets an entry for each
@@ -94,13 +94,13 @@ func checkLimits(name string, archive *zip.Reader) error {
 				"%s holds more than %d MiB of documents: unpack it, and name the directory", name, maxDocuments>>20)
 		}
 	}
-	if countFolders(archive) > MaxFiles {
+	if countFolders(archive) > MaxCarriedFiles {
 		return TooManyFiles(name)
 	}
 	return nil
 }
 
-// countFolders counts the folders in all names, but stops soon after MaxFiles.
+// countFolders counts the folders in all names, but stops soon after MaxCarriedFiles.
 func countFolders(archive *zip.Reader) int {
 	folders := map[string]bool{}
 	for _, f := range archive.File {
@@ -109,16 +109,16 @@ func countFolders(archive *zip.Reader) int {
 				folders[f.Name[:i]] = true
 			}
 		}
-		if len(folders) > MaxFiles {
+		if len(folders) > MaxCarriedFiles {
 			break
 		}
 	}
 	return len(folders)
 }
 
-// ReadFile reads a regular file of at most limit bytes. With an error it returns what it has read,
+// ReadFileIn reads a regular file of at most limit bytes. With an error it returns what it has read,
 // so that callers can limit their work.
-func ReadFile(in fs.FS, name string, limit int) ([]byte, error) {
+func ReadFileIn(in fs.FS, name string, limit int) ([]byte, error) {
 	// The file's type is checked before it is opened, because opening a pipe would block.
 	if info, err := fs.Stat(in, name); err != nil {
 		return nil, err

@@ -56,7 +56,7 @@ func TestLimitsOfAnArchive(t *testing.T) {
 		beyond string
 	}{
 		"depth":     {[]string{"a" + deepest}, `a\a` + deepest},
-		"folders":   {numbered(MaxFiles/maxDepth, deepest), "one/more"},
+		"folders":   {numbered(MaxCarriedFiles/maxDepth, deepest), "one/more"},
 		"documents": {append(numbered(maxDocuments/size, chain.Ext), "photo.jpg"), "more" + chain.Ext},
 	} {
 		if _, err := openArchive(t, size, c.fits...); err != nil {
@@ -70,7 +70,7 @@ func TestLimitsOfAnArchive(t *testing.T) {
 
 // Promise: too many files and a damaged archive are each refused with their own cause.
 func TestArchiveThatDoesNotOpen(t *testing.T) {
-	if _, err := openArchive(t, 0, numbered(MaxFiles+1, "")...); hotline.CodeOf(err) != hotline.CodeTooLarge {
+	if _, err := openArchive(t, 0, numbered(MaxCarriedFiles+1, "")...); hotline.CodeOf(err) != hotline.CodeTooLarge {
 		t.Errorf("too many files: %v", err)
 	}
 	if _, err := OpenZIP("mail.zip", strings.NewReader("text"), 4); !errors.Is(err, zip.ErrFormat) {
@@ -119,15 +119,15 @@ func (lockedFS) Open(string) (fs.File, error) { return nil, fs.ErrPermission }
 // Promise: only a regular file within the limit is read.
 func TestReadFile(t *testing.T) {
 	in := fstest.MapFS{"fits": {Data: []byte("1234")}, "long": {Data: []byte("12345")}, "pipe": {Mode: fs.ModeNamedPipe}}
-	if data, err := ReadFile(in, "fits", 4); err != nil || string(data) != "1234" {
+	if data, err := ReadFileIn(in, "fits", 4); err != nil || string(data) != "1234" {
 		t.Errorf("%q, %v", data, err)
 	}
 	for _, name := range []string{"long", "pipe", "missing"} {
-		if _, err := ReadFile(in, name, 4); err == nil {
+		if _, err := ReadFileIn(in, name, 4); err == nil {
 			t.Errorf("%s was read", name)
 		}
 	}
-	if _, err := ReadFile(lockedFS{in}, "fits", 4); !errors.Is(err, fs.ErrPermission) {
+	if _, err := ReadFileIn(lockedFS{in}, "fits", 4); !errors.Is(err, fs.ErrPermission) {
 		t.Errorf("a locked file: %v", err)
 	}
 }

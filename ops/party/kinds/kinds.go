@@ -24,22 +24,22 @@ var table = []kind{
 	{name: "sip", keys: []string{"server", "transport", "ca", "from", "user", "password", "secret", "ring"}},
 }
 
-// Informs reports whether channels of a kind only inform, and wake nobody by themselves.
-func Informs(name string) bool {
+// KindInforms reports whether channels of a kind only inform, and wake nobody by themselves.
+func KindInforms(name string) bool {
 	return slices.ContainsFunc(table, func(k kind) bool { return k.name == name && k.informs })
 }
 
-// Names returns the names of all kinds.
-func Names() (names []string) {
+// PageKinds returns the names of all kinds.
+func PageKinds() (names []string) {
 	for _, k := range table {
 		names = append(names, k.name)
 	}
 	return names
 }
 
-// Settings returns the configuration keys that are specific to a kind, and the values that its key
+// SettingsOfKind returns the configuration keys that are specific to a kind, and the values that its key
 // tls allows. Both are nil for an unknown kind.
-func Settings(kind string) (configKeys, allowedTLSModes []string) {
+func SettingsOfKind(kind string) (configKeys, allowedTLSModes []string) {
 	for _, k := range table {
 		if k.name == kind {
 			return slices.Clone(k.keys), slices.Clone(k.tls)

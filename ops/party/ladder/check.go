@@ -15,7 +15,7 @@ import (
 
 // ChannelTypes lists the types that a ladder file may give a page channel. A node's configuration
 // calls them kinds.
-var ChannelTypes = kinds.Names()
+var ChannelTypes = kinds.PageKinds()
 
 var (
 	plainName = lazy.Regexp(`^[a-z][a-z0-9-]{1,31}$`)

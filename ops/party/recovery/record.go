@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -126,7 +127,7 @@ const (
 
 // Read reads the recovery record from the file at path.
 func Read(path string) (*Record, error) {
-	b, err := ceremony.ReadFile(path, maxRecord)
+	b, err := chain.ReadFile(path, maxRecord)
 	if err != nil {
 		return nil, err
 	}

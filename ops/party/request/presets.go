@@ -62,7 +62,7 @@ const (
 
 // presets holds the templates of known services. Their URL is a path only: the party always names
 // the server itself.
-var presets = map[string]Template{
+var presets = map[string]PageRequest{
 	// If the server's URL ends in a topic, ntfy publishes there and takes the address as a sequence
 	// id. Only its answer tells such a URL from the path of a reverse proxy.
 	"ntfy": {Method: http.MethodPost, URL: "/{address}", Body: "{text}", Confirmation: "topic", ConfirmsAddress: true,
@@ -84,21 +84,21 @@ var presets = map[string]Template{
 		priorities: [5]string{"-2", "-1", "0", "1", "2"},
 		AtOnce:     2, BansRepeats: true,
 		Limited: "the applications of this account have used up their messages for this month: buy more, or use another channel",
-		End:     &Template{URL: "/1/receipts/cancel_by_tag/{key}.json", Body: "token={secret}"},
+		End:     &PageRequest{URL: "/1/receipts/cancel_by_tag/{key}.json", Body: "token={secret}"},
 		Address: AddressForm{Like: "a user or group key of 30 letters and digits",
 			pattern: lazy.Regexp(`^[A-Za-z0-9]{30}$`)}},
 	"opsgenie": {Method: http.MethodPost, URL: "/v2/alerts", Confirmation: "requestId", OnCall: true,
 		Headers:    map[string]string{"Content-Type": jsonType, "Authorization": "GenieKey {secret}"},
 		Body:       `{"message": "{title}", "description": "{text}", "alias": "{key}", "priority": "{priority}"}`,
 		priorities: [5]string{"P5", "P4", "P3", "P2", "P1"},
-		End:        &Template{URL: "/v2/alerts/{key}/close?identifierType=alias", Body: "{}"}},
+		End:        &PageRequest{URL: "/v2/alerts/{key}/close?identifierType=alias", Body: "{}"}},
 	"pagerduty": {Method: http.MethodPost, URL: "/v2/enqueue", Confirmation: "dedup_key", OnCall: true,
 		Limited: "the integration key gets too many events a minute: give Hotline a key of its own",
 		Headers: map[string]string{"Content-Type": jsonType},
 		Body: `{"routing_key": "{secret}", "event_action": "trigger", "dedup_key": "{key}", ` +
 			`"payload": {"summary": "{text}", "source": "Hotline", "severity": "{priority}"}}`,
 		priorities: [5]string{"info", "info", "warning", "error", "critical"},
-		End: &Template{URL: "/v2/enqueue",
+		End: &PageRequest{URL: "/v2/enqueue",
 			Body: `{"routing_key": "{secret}", "event_action": "resolve", "dedup_key": "{key}"}`}},
 	// By default Mattermost pushes only direct messages and mentions to a telephone.
 	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}", chat: true,
@@ -124,16 +124,16 @@ var presets = map[string]Template{
 			pattern: lazy.Regexp(`^!\S+$`), mention: lazy.Regexp(`^@[!-9;-~]+:[\w.:\[\]-]+$`)}},
 }
 
-// IsChat reports whether a preset is that of a chat service.
-func IsChat(preset string) bool { return presets[preset].chat }
+// IsChatPreset reports whether a preset is that of a chat service.
+func IsChatPreset(preset string) bool { return presets[preset].chat }
 
 // Presets returns the names of the presets, sorted.
 func Presets() []string { return slices.Sorted(maps.Keys(presets)) }
 
-// New returns the template of a preset with the settings of overrides on top. With a preset,
+// NewPageRequest returns the template of a preset with the settings of overrides on top. With a preset,
 // overrides.URL is the server, to which the preset's path is appended. An empty preset starts from
 // a plain POST.
-func New(preset string, overrides Template) (*Template, error) {
+func NewPageRequest(preset string, overrides PageRequest) (*PageRequest, error) {
 	t, known := presets[preset]
 	switch {
 	case preset == "":
@@ -164,7 +164,7 @@ func New(preset string, overrides Template) (*Template, error) {
 	t.Headers = headers
 	err := t.Check()
 	if err == nil && t.End != nil {
-		t.End, err = t.Over(Template{URL: strings.TrimRight(overrides.URL, "/") + t.End.URL, Body: t.End.Body})
+		t.End, err = t.Over(PageRequest{URL: strings.TrimRight(overrides.URL, "/") + t.End.URL, Body: t.End.Body})
 	}
 	return &t, err
 }

@@ -23,8 +23,8 @@ import (
 	"example.org/hotline/hotline/lazy"
 )
 
-// Template describes the request that delivers one page to one address.
-type Template struct {
+// PageRequest describes the request that delivers one page to one address.
+type PageRequest struct {
 	Method  string
 	URL     string
 	Headers map[string]string // header values, by canonical header name
@@ -52,7 +52,7 @@ type Template struct {
 	BansRepeats bool
 
 	// End is the request with which a preset ends a page, or nil if its service keeps none open.
-	End *Template
+	End *PageRequest
 
 	priorities  [5]string // the service's own words for the priorities 1 to 5
 	chat        bool      // the service is a chat, which may show a message without a sound
@@ -60,15 +60,15 @@ type Template struct {
 }
 
 // Priority returns the value of {priority} for a level from 1 (silent) to 5.
-func (t *Template) Priority(level int) string {
+func (t *PageRequest) Priority(level int) string {
 	return cmp.Or(t.priorities[level-1], strconv.Itoa(level))
 }
 
 // maxTitle is Opsgenie's limit, in characters.
 const maxTitle = 130
 
-// Title returns the value of {title}: the beginning of text.
-func Title(text string) string {
+// PageTitle returns the value of {title}: the beginning of text.
+func PageTitle(text string) string {
 	if r := []rune(text); len(r) > maxTitle {
 		return string(r[:maxTitle-1]) + "…"
 	}
@@ -76,14 +76,14 @@ func Title(text string) string {
 }
 
 // IsExpected reports whether a response body matches Expect.
-func (t *Template) IsExpected(response []byte) bool {
+func (t *PageRequest) IsExpected(response []byte) bool {
 	rest, ok := strings.CutPrefix(strings.TrimSpace(string(response)), t.Expect)
 	return ok && (rest == "" || !t.ExpectWhole)
 }
 
 // CheckConfirmation returns an error unless a response confirms the message to the address, or the
 // service confirms nothing. The error quotes no address.
-func (t *Template) CheckConfirmation(response []byte, address string) error {
+func (t *PageRequest) CheckConfirmation(response []byte, address string) error {
 	var fields map[string]json.RawMessage
 	var got string
 	switch {
@@ -98,8 +98,8 @@ func (t *Template) CheckConfirmation(response []byte, address string) error {
 	return nil
 }
 
-// Values holds the value of each placeholder, by its name without braces.
-type Values map[string]string
+// PageValues holds the value of each placeholder, by its name without braces.
+type PageValues map[string]string
 
 var (
 	placeholder  = lazy.Regexp(`\{\w+\}`)
@@ -128,17 +128,17 @@ func escapeURL(s string) string { return strings.ReplaceAll(url.QueryEscape(s), 
 // escapeHeader encodes a value that is not printable ASCII as RFC 2047 describes.
 func escapeHeader(s string) string { return mime.BEncoding.Encode("UTF-8", s) }
 
-func (t *Template) textsWithPlaceholders() []string {
+func (t *PageRequest) textsWithPlaceholders() []string {
 	return append(slices.Sorted(maps.Values(t.Headers)), t.URL, t.Body)
 }
 
 // Uses reports whether the template holds the placeholder with this name.
-func (t *Template) Uses(name string) bool {
+func (t *PageRequest) Uses(name string) bool {
 	return slices.ContainsFunc(t.textsWithPlaceholders(),
 		func(s string) bool { return strings.Contains(s, "{"+name+"}") })
 }
 
-func (t *Template) mediaType() string {
+func (t *PageRequest) mediaType() string {
 	// A malformed Content-Type gives "", which counts as unsupported.
 	name, _, _ := mime.ParseMediaType(t.Headers["Content-Type"])
 	return name
@@ -146,7 +146,7 @@ func (t *Template) mediaType() string {
 
 // Check returns the first fault of the template, beginning with its configuration key. It never
 // quotes the URL, a header's value or the body, which may hold secrets.
-func (t *Template) Check() error {
+func (t *PageRequest) Check() error {
 	if err := t.checkSyntax(""); err != nil {
 		return err
 	}
@@ -158,8 +158,8 @@ func (t *Template) Check() error {
 
 // Over returns the template of the request that ends a page: t with the method, URL and body of
 // changes, where they are set. Any 2xx response means success.
-func (t *Template) Over(changes Template) (*Template, error) {
-	over := &Template{Method: strings.ToUpper(cmp.Or(changes.Method, t.Method)), URL: cmp.Or(changes.URL, t.URL),
+func (t *PageRequest) Over(changes PageRequest) (*PageRequest, error) {
+	over := &PageRequest{Method: strings.ToUpper(cmp.Or(changes.Method, t.Method)), URL: cmp.Or(changes.URL, t.URL),
 		Headers: t.Headers, Body: cmp.Or(changes.Body, t.Body)}
 	if err := over.checkSyntax("over_"); err != nil {
 		return nil, err
@@ -183,7 +183,7 @@ func (t *Template) Over(changes Template) (*Template, error) {
 
 // checkSyntax returns the first fault in the form of the template. The configuration keys of its
 // method, URL and body begin with prefix.
-func (t *Template) checkSyntax(prefix string) error {
+func (t *PageRequest) checkSyntax(prefix string) error {
 	for _, name := range placeholder().FindAllString(strings.Join(t.textsWithPlaceholders(), " "), -1) {
 		if !slices.Contains(placeholders, name) {
 			return fmt.Errorf("%surl, headers, %[1]sbody: %s is not a placeholder: write %s", prefix, name,
@@ -210,7 +210,7 @@ func (t *Template) checkSyntax(prefix string) error {
 }
 
 // Build returns the request with the values filled in. The template must have passed Check.
-func (t *Template) Build(ctx context.Context, v Values) (*http.Request, error) {
+func (t *PageRequest) Build(ctx context.Context, v PageValues) (*http.Request, error) {
 	fill := func(text string, escape func(string) string) string {
 		return placeholder().ReplaceAllStringFunc(text, func(name string) string {
 			return escape(v[strings.Trim(name, "{}")])

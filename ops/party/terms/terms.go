@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/ops/party/ceremony"
 )
 
-// Summary returns the lines to read before a root key signs c: five facts, and then each article
+// SummaryOfTerms returns the lines to read before a root key signs c: five facts, and then each article
 // that differs from the usual draft.
-func Summary(b *codebook.Book, c *hotline.Convention) []string {
+func SummaryOfTerms(b *codebook.Book, c *hotline.Convention) []string {
 	lines := []string{b.Text("convention.summary")}
 	for i, fact := range facts(b, c) {
 		lines = append(lines, fmt.Sprintf("  (%d) %s", i+1, fact))

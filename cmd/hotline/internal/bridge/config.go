@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -75,7 +75,7 @@ func loadConfig(home string) ([]targetConfig, error) {
 		return fault.Refuse(fault.CodeFile, "hotline bridge --help shows the form", "%s: %s", path,
 			fmt.Sprintf(format, args...))
 	}
-	text, err := ceremony.ReadFile(path, maxConfig)
+	text, err := chain.ReadFile(path, maxConfig)
 	if err != nil {
 		return nil, fault.Refuse(fault.CodeFile, "hotline bridge --help shows the form", "%v", err)
 	}

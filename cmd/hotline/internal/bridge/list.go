@@ -80,7 +80,7 @@ func (l *sparedList) untilChanged(ctx context.Context, work func(context.Context
 func (l *sparedList) awaitChange(ctx context.Context) *spared.List {
 	same := func(a, b *spared.List) bool { return a == b || a.Err() != nil && faultOf(a) == faultOf(b) }
 	previous := l.latest
-	for sleep.For(ctx, listPoll) {
+	for sleep.Sleep(ctx, listPoll) {
 		version := l.file.List()
 		if same(version, previous) && !same(version, l.latest) {
 			return version

@@ -117,7 +117,7 @@ func (t *target) deliverAndRetry(ctx context.Context) error {
 		}
 		t.pause = min(max(2*t.pause, minPause), maxPause)
 		t.log.Error("the target fails; its statements wait in the log", "why", err, "retry", t.pause)
-		if !sleep.For(ctx, t.pause) {
+		if !sleep.Sleep(ctx, t.pause) {
 			return nil
 		}
 	}
@@ -132,7 +132,7 @@ func (t *target) deliverAll(ctx context.Context,
 			err = cmp.Or(t.confirmRole(ctx), err)
 		}
 		// The pause lets the nodes close the connections that still have the former role.
-		if !errors.Is(err, errNewDirectory) || !sleep.For(ctx, minPause) {
+		if !errors.Is(err, errNewDirectory) || !sleep.Sleep(ctx, minPause) {
 			return err
 		}
 	}

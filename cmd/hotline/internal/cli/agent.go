@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/unlock"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/setup"
 )
 
@@ -76,7 +76,7 @@ func (a *App) startKeyAgent(passphrase []byte) error {
 	}
 	if ready, err := io.ReadAll(out); err != nil || len(ready) == 0 {
 		text, _ := io.ReadAll(trouble)
-		return errors.Join(err, errors.New(view.OneLine(strings.TrimSpace(string(text)))), agent.Wait())
+		return errors.Join(err, errors.New(prose.OneLine(strings.TrimSpace(string(text)))), agent.Wait())
 	}
 	return errors.Join(trouble.Close(), agent.Process.Release())
 }

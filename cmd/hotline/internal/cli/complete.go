@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/group"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // completionTime is the timeout of a shell completion. It is short because the shell blocks on it.
@@ -83,7 +83,7 @@ func plainCompletions(prefix string, list []cobra.Completion) (plain []cobra.Com
 				return ' '
 			}
 			return r
-		}, view.OneLine(description))
+		}, prose.OneLine(description))
 		plain = append(plain, strings.TrimSuffix(cobra.CompletionWithDesc(word, description), "\t"))
 	}
 	return plain

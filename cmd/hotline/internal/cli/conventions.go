@@ -27,12 +27,12 @@ func (a *App) ChooseConvention(defaultHome string) error {
 		a.Instrument = nameWithin(defaultHome, a.Home)
 		return nil
 	}
-	home, err := filepath.Abs(a.Home)
+	homeDir, err := filepath.Abs(a.Home)
 	if err != nil {
 		return err
 	}
-	var named []homes.Home
-	for _, c := range homes.In(home) {
+	var named []homes.Folder
+	for _, c := range homes.FoldersIn(homeDir) {
 		if c.Name == a.Instrument {
 			named = append(named, c)
 		}
@@ -53,15 +53,15 @@ func (a *App) ChooseConvention(defaultHome string) error {
 
 // nameWithin returns the name by which --instrument finds home among the folders in root, or "".
 // The commands that are printed after --home need it too.
-func nameWithin(root, home string) string {
+func nameWithin(root, homeDir string) string {
 	root, rootErr := filepath.Abs(root)
-	home, homeErr := filepath.Abs(home)
-	if rootErr != nil || homeErr != nil || filepath.Dir(home) != root {
+	homeDir, homeErr := filepath.Abs(homeDir)
+	if rootErr != nil || homeErr != nil || filepath.Dir(homeDir) != root {
 		return ""
 	}
-	all := homes.In(root)
-	own := slices.IndexFunc(all, func(c homes.Home) bool { return c.Dir == home })
-	isNamesake := func(c homes.Home) bool { return c.Dir != home && c.Name == all[own].Name }
+	all := homes.FoldersIn(root)
+	own := slices.IndexFunc(all, func(c homes.Folder) bool { return c.Dir == homeDir })
+	isNamesake := func(c homes.Folder) bool { return c.Dir != homeDir && c.Name == all[own].Name }
 	if own < 0 || slices.ContainsFunc(all, isNamesake) {
 		return ""
 	}
@@ -97,7 +97,7 @@ func (a *App) AdviceOnAddressees(cmd *cobra.Command) string {
 // WatchScope returns the name of the convention that a watch rings for, and for each other one a
 // line that says how to watch it. An officer with one convention gets neither.
 func (a *App) WatchScope() (name string, unwatched []string) {
-	own, others := homes.Around(a.Home)
+	own, others := homes.FoldersAround(a.Home)
 	if own == nil || len(others) == 0 {
 		return "", nil
 	}
@@ -111,7 +111,7 @@ func (a *App) WatchScope() (name string, unwatched []string) {
 // ConventionName returns the words by which a verdict says which convention it is about, or "" if
 // the officer has only one.
 func (a *App) ConventionName() string {
-	own, others := homes.Around(a.Home)
+	own, others := homes.FoldersAround(a.Home)
 	if own == nil || len(others) == 0 {
 		return a.Instrument
 	}
@@ -127,7 +127,7 @@ func (a *App) NameOtherConventions(cmd *cobra.Command) {
 	if a.JSON {
 		return
 	}
-	own, others := homes.Around(a.Home)
+	own, others := homes.FoldersAround(a.Home)
 	if len(others) == 0 {
 		return
 	}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -43,7 +42,7 @@ func FlagValueNormalizer(flagName string) func(string) (string, error) {
 		schema.LeadsTo, "ignore-list":
 		return func(s string) (string, error) { return strict.Party(s), nil }
 	case schema.Case, schema.Re:
-		return func(s string) (string, error) { return needs.PlainID(s), nil }
+		return func(s string) (string, error) { return form.PlainID(s), nil }
 	case schema.Detected, "from", "until", "at", "valid-from", "confirmed", "began", schema.Ended, "begins",
 		"closes", "proposed", "wanted", schema.Record, schema.PreservedUntil:
 		return func(s string) (string, error) {
@@ -74,8 +73,8 @@ func FlagValueNormalizer(flagName string) func(string) (string, error) {
 // NormalizeAndCheckIDs reads the arguments of a command as ids or cases, and refuses others.
 func NormalizeAndCheckIDs(_ *cobra.Command, args []string) error {
 	for i := range args {
-		args[i] = needs.PlainID(args[i]) // in place, so that the command sees the normalised ids
-		if err := needs.CheckID(args[i]); err != nil {
+		args[i] = form.PlainID(args[i]) // in place, so that the command sees the normalised ids
+		if err := form.CheckID(args[i]); err != nil {
 			return err
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/announce"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
@@ -19,7 +18,7 @@ import (
 
 // offerToAnnounce offers to send the lists and TESTs that the party's log lacks.
 func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
-	if s.Profile().Offline() || !announce.MaySend(s, hotline.KindText) {
+	if s.Profile().Offline() || !officer.MaySend(s, hotline.KindText) {
 		return nil
 	}
 	ctx = desk.TrackStale(ctx)
@@ -42,7 +41,7 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 	if entries+len(lines) == 0 {
 		return nil
 	}
-	if entries > 0 && len(announce.Awaited(s.Documents, s.Party())) > 0 {
+	if entries > 0 && len(officer.AwaitedParties(s.Documents, s.Party())) > 0 {
 		return fault.Refuse(hotline.CodeNeed, "hotline ready names the missing ones",
 			"our numbers and networks wait for the directories of all parties")
 	}
@@ -71,7 +70,7 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 	}
 	err = lists.Send(ctx, s)
 	for _, p := range lines {
-		_, failed := announce.TestLine(ctx, s, p)
+		_, failed := officer.TestLine(ctx, s, p)
 		err = errors.Join(err, failed)
 	}
 	if err == nil {
@@ -81,18 +80,18 @@ func (d *Day) offerToAnnounce(ctx context.Context, s *officer.Session) error {
 }
 
 // ownLists returns the lists in the officer's home. A party need not have both.
-func (d *Day) ownLists(s *officer.Session) announce.Lists {
+func (d *Day) ownLists(s *officer.Session) officer.OwnLists {
 	points, err := card.OwnPoints(d.home, s.Party())
-	if err != nil && announce.MaySend(s, hotline.KindContacts) {
+	if err != nil && officer.MaySend(s, hotline.KindContacts) {
 		d.app.PrintWarning(err)
 	}
-	return announce.Lists{Contacts: points, Networks: announce.OwnNetworks(s.Settings)}
+	return officer.OwnLists{Contacts: points, Networks: officer.OwnNetworks(s.Settings)}
 }
 
 // linesToTest returns the untested lines that are up, and names the others. Waiting for each of
 // those would keep the desk closed.
 func (d *Day) linesToTest(ctx context.Context, s *officer.Session) (up []hotline.Party, err error) {
-	untested, err := announce.Untested(ctx, s)
+	untested, err := officer.UntestedLines(ctx, s)
 	if err != nil {
 		return nil, err
 	}

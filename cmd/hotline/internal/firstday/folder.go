@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
@@ -106,8 +107,8 @@ func isCopyOf(a, b string) bool {
 	if errA != nil || errB != nil || os.SameFile(infoA, infoB) {
 		return false
 	}
-	dataA, errA := ceremony.ReadFile(a, keys.MaxFile)
-	dataB, errB := ceremony.ReadFile(b, keys.MaxFile)
+	dataA, errA := chain.ReadFile(a, keys.MaxFile)
+	dataB, errB := chain.ReadFile(b, keys.MaxFile)
 	return errA == nil && errB == nil && bytes.Equal(dataA, dataB)
 }
 
@@ -166,13 +167,13 @@ func (f *folder) read() (map[string][]byte, error) {
 		case !e.Type().IsRegular():
 			return fault.Refuse(fault.CodeFile, f.openInPlace(), "%s is a link or a device", name)
 		}
-		data, err := ceremony.ReadFile(filepath.Join(f.Home, name), maxBytes)
+		data, err := chain.ReadFile(filepath.Join(f.Home, name), maxBytes)
 		files[filepath.FromSlash(name)] = data
 		size += len(data)
 		return err
 	})
 	if name, inside := f.nameOf(f.Key); inside && err == nil { // the key may be hidden
-		files[name], err = ceremony.ReadFile(f.Key, keys.MaxFile)
+		files[name], err = chain.ReadFile(f.Key, keys.MaxFile)
 	}
 	return files, err
 }

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
@@ -211,7 +212,7 @@ func (d *Day) checkGroupAccepts(key keys.Signer) error {
 // settingsWithKey returns the text of the settings at path for another key, whose passphrase is
 // typed. It edits single lines, to keep people's comments.
 func settingsWithKey(path, place string) ([]byte, error) {
-	text, err := ceremony.ReadFile(path, maxBytes)
+	text, err := chain.ReadFile(path, maxBytes)
 	if err != nil {
 		return nil, err
 	}

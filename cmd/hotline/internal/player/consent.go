@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // codeConsent means that the exercise is not announced, or a party has not acknowledged that.
@@ -126,7 +126,7 @@ func checkConsent(s *officer.Session, x *drill.Script, it *desk.InboxItem, n *an
 	}
 	if now := s.Time(); now < n.from || now >= n.until {
 		return fault.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE",
-			"the window of the exercise is %s to %s", view.Clock(n.from), view.Clock(n.until))
+			"the window of the exercise is %s to %s", prose.Clock(n.from), prose.Clock(n.until))
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // pollInterval is the interval at which the log is polled, in case an event was missed.
@@ -183,7 +183,7 @@ func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, read
 func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.announcement.until {
 		return fault.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
-			"the window ends at %s, before the last step", view.Clock(p.announcement.until))
+			"the window ends at %s, before the last step", prose.Clock(p.announcement.until))
 	}
 	given, err := p.askOfficer(ctx, x)
 	if err != nil {

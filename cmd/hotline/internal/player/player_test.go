@@ -9,15 +9,15 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 )
 
 func exampleDrill(t *testing.T) *drill.Script {
 	t.Helper()
-	text, err := ceremony.ReadFile("../../../../ops/deploy/drill.example.toml", drill.MaxFile)
+	text, err := chain.ReadFile("../../../../ops/deploy/drill.example.toml", drill.MaxFile)
 	if err != nil {
 		t.Fatal(err)
 	}

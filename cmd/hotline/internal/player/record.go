@@ -10,14 +10,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // ErrOtherScript means that no statement of a case carries the mark of the given script.
 var ErrOtherScript = errors.New("the case is not of this script")
 
-// Evaluate judges the case of an exercise by our own log. If x is nil, the terms alone judge it.
-func Evaluate(ctx context.Context, s *officer.Session, x *drill.Script, in *hotline.CaseID) (*drill.Evaluation, error) {
+// EvaluateLog judges the case of an exercise by our own log. If x is nil, the terms alone judge it.
+func EvaluateLog(ctx context.Context, s *officer.Session, x *drill.Script, in *hotline.CaseID) (*drill.Evaluation, error) {
 	o := &record{Session: s, script: x, in: in}
 	if err := o.readNewStatements(ctx); err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func (o *record) findCase(ctx context.Context, fresh []desk.InboxItem) error {
 		if err != nil {
 			return err
 		}
-		if script, _, ok := drill.ReadMark(view.TextOf(body)); ok && script == o.script.Short() {
+		if script, _, ok := drill.ReadMark(history.TextOf(body)); ok && script == o.script.Short() {
 			o.in = st.InCase()
 			return nil
 		}
@@ -128,7 +128,7 @@ func (o *record) addStatement(ctx context.Context, id hotline.ID) error {
 	x := drill.Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Re: h.Re, Precedence: h.Precedence,
 		Interim: h.Disposition == hotline.Interim,
 		At:      v.Item.Time, Received: map[hotline.Party]hotline.Time{}}
-	x.Script, x.Step, _ = drill.ReadMark(view.TextOf(body))
+	x.Script, x.Step, _ = drill.ReadMark(history.TextOf(body))
 	if v.Item.Direction == desk.Received {
 		x.Received[o.Party()] = v.Item.Time
 		if v.Tender != nil {

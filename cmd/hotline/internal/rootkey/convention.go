@@ -14,9 +14,10 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -231,7 +232,7 @@ func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath stri
 	}
 	return a.PrintJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
-			view.Clock(d.Convention.ValidFrom))
+			prose.Clock(d.Convention.ValidFrom))
 		switch {
 		case document.path == "":
 			fmt.Fprintf(w, "%s waits for the signature of %s\n", draftPath, strings.Join(v.Missing, ", "))
@@ -252,7 +253,7 @@ func distantDateWarning(c *hotline.Convention, now hotline.Time) string {
 	}
 	return fmt.Sprintf("version %d is valid only from %s. Versions come into force in order, so "+
 		"no later amendment can apply sooner, not even to replace a root key. Nobody can withdraw an imported "+
-		"version: check the date first", c.Version, view.Clock(c.ValidFrom))
+		"version: check the date first", c.Version, prose.Clock(c.ValidFrom))
 }
 
 // ConfirmDate has people agree to a distant date before they sign a draft.
@@ -289,7 +290,7 @@ func (p *prompter) confirmDate(c *hotline.Convention, givenDay string, mayAsk bo
 }
 
 func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
-	text, err := ceremony.ReadFile(path, ceremony.MaxDraft)
+	text, err := chain.ReadFile(path, ceremony.MaxDraft)
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,7 @@ func writeChanges(w io.Writer, b *codebook.Book, a *ceremony.Amendment) {
 // writeTerms prints what a version agrees: its summary, its changes if a is not nil, and its
 // articles if all is set or the changes are not known.
 func writeTerms(w io.Writer, b *codebook.Book, c *hotline.Convention, a *ceremony.Amendment, all bool) {
-	fmt.Fprintf(w, "%s\n\n", strings.Join(terms.Summary(b, c), "\n"))
+	fmt.Fprintf(w, "%s\n\n", strings.Join(terms.SummaryOfTerms(b, c), "\n"))
 	switch {
 	case a != nil:
 		writeChanges(w, b, a)

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup"
 )
@@ -253,7 +254,7 @@ func newDirectorySignCmd(a *cli.App) *cobra.Command {
 	lockOut := cmd.Flags().Bool("lock-out", false, lockOutHelp)
 	markFlagsRequired(cmd, "key", "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		text, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
+		text, err := chain.ReadFile(args[0], ceremony.MaxDraft)
 		if err != nil {
 			return err
 		}
@@ -300,7 +301,7 @@ func newDirectoryVerifyCmd(a *cli.App) *cobra.Command {
 		"the convention and other documents: files, or a directory (repeat)")
 	markFlagsRequired(cmd, "convention")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		raw, err := ceremony.ReadFile(args[0], hotline.MaxDocument)
+		raw, err := chain.ReadFile(args[0], hotline.MaxDocument)
 		if err != nil {
 			return err
 		}
@@ -329,7 +330,7 @@ func newDirectoryShowCmd(a *cli.App) *cobra.Command {
 		Short: "Show a directory or a draft of one, without verifying it",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			data, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
+			data, err := chain.ReadFile(args[0], ceremony.MaxDraft)
 			if err != nil {
 				return err
 			}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -83,7 +84,7 @@ func newConventionShowCmd(a *cli.App) *cobra.Command {
 // summarizeConventionFile reads a draft or a signed version. signers are the root keys that sign
 // it.
 func summarizeConventionFile(path string) (v *documentSummary, c *hotline.Convention, signers []keys.ID, err error) {
-	data, err := ceremony.ReadFile(path, ceremony.MaxDraft)
+	data, err := chain.ReadFile(path, ceremony.MaxDraft)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -148,7 +149,7 @@ func newConventionVerifyCmd(a *cli.App) *cobra.Command {
 			return fault.Refuse(hotline.CodeDocument, "give the id that you know from elsewhere",
 				"--id: %s is the id of no convention", *pin)
 		}
-		raw, err := ceremony.ReadFile(args[0], ceremony.MaxDraft)
+		raw, err := chain.ReadFile(args[0], ceremony.MaxDraft)
 		if err != nil {
 			return err
 		}

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -79,7 +79,7 @@ func describeWitnesses(s *cli.Session, c *hotline.SignedConvention, self hotline
 		return d != nil && !d.KeepsLog()
 	})
 	independent := slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return !c.Observes(p) })
-	witnessed := "the log of " + string(self) + " is witnessed by " + view.JoinParties(list)
+	witnessed := "the log of " + string(self) + " is witnessed by " + prose.JoinParties(list)
 	switch {
 	case len(list) == 0:
 		return "no party witnesses the log of " + string(self)
@@ -88,7 +88,7 @@ func describeWitnesses(s *cli.Session, c *hotline.SignedConvention, self hotline
 	case len(independent) == 0:
 		return witnessed + ": each is independent where it has no part itself"
 	}
-	return witnessed + "; independent of every pair: " + view.JoinParties(independent)
+	return witnessed + "; independent of every pair: " + prose.JoinParties(independent)
 }
 
 func writeDocuments(s *cli.Session, w io.Writer) {
@@ -109,7 +109,7 @@ func writeDocuments(s *cli.Session, w io.Writer) {
 			role = " (" + m.Type().String() + ")"
 		}
 		fmt.Fprintf(w, "directory %d of %s%s, issued %s, nodes: %d\n", d.Number, p, role,
-			view.Clock(d.Issued), len(d.Nodes))
+			prose.Clock(d.Issued), len(d.Nodes))
 		if p != s.Party() {
 			continue
 		}
@@ -119,10 +119,10 @@ func writeDocuments(s *cli.Session, w io.Writer) {
 				mark = ", " + o.Seat.InWords()
 			}
 			if o.Revoked != 0 {
-				mark += ", REVOKED " + view.Clock(o.Revoked)
+				mark += ", REVOKED " + prose.Clock(o.Revoked)
 			}
 			fmt.Fprintf(w, "  %-10s %s, until %s%s\n", o.Name, strings.Join(hotline.Strings(o.Roles), " "),
-				view.Clock(o.Until), mark)
+				prose.Clock(o.Until), mark)
 		}
 	}
 	for _, v := range s.Documents.Conventions[1:] {

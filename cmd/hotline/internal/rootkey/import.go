@@ -12,10 +12,11 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/imports"
 )
@@ -51,7 +52,7 @@ func newImportCmd(a *cli.App) *cobra.Command {
 			}
 		}
 		slices.SortStableFunc(list, func(a, b ceremony.Gathered) int {
-			return ceremony.CompareDocuments(a.Statement, b.Statement)
+			return chain.Compare(a.Statement, b.Statement)
 		})
 		for _, f := range list {
 			a.Brought = append(a.Brought, f.Statement.Raw)
@@ -140,9 +141,9 @@ func printImportResults(w io.Writer, results []importResult) {
 	for _, r := range results {
 		outcome := r.Outcome
 		if r.Why != "" {
-			outcome += ": " + view.OneLine(r.Why)
+			outcome += ": " + prose.OneLine(r.Why)
 		}
-		fmt.Fprintf(w, "%s  %s\n", cmp.Or(r.Document, view.OneLine(r.File)), outcome)
+		fmt.Fprintf(w, "%s  %s\n", cmp.Or(r.Document, prose.OneLine(r.File)), outcome)
 		if r.Warning != "" {
 			fmt.Fprintf(w, "    WARNING: %s\n", r.Warning)
 		}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // unknown stands in a table for a value that the node has not given. JSON has null there.
@@ -73,14 +73,14 @@ func writeTable(w io.Writer, rows [][]string, notes ...string) {
 	for _, row := range rows {
 		var cells []string
 		for _, cell := range row {
-			cells = append(cells, strings.ReplaceAll(view.OneLine(cell), "\t", " "))
+			cells = append(cells, strings.ReplaceAll(prose.OneLine(cell), "\t", " "))
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
 	table.Flush()
 	for _, note := range notes {
 		if note != "" {
-			fmt.Fprintf(w, "\n%s\n", view.OneLine(note))
+			fmt.Fprintf(w, "\n%s\n", prose.OneLine(note))
 		}
 	}
 }

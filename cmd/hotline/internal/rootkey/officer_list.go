@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 func newOfficerListCmd(a *cli.App) *cobra.Command {
@@ -165,5 +165,5 @@ func describeConnection(at hotline.Time) string {
 	if at == 0 {
 		return "not on record"
 	}
-	return view.Clock(at)
+	return prose.Clock(at)
 }

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
@@ -170,7 +171,7 @@ func awaitReceiptsOfReport(ctx context.Context, s *cli.Session, r *recovery.Reco
 			}
 		}
 		mayCome := func(p desk.PeerView) bool { return p.Link == desk.LinkUp && slices.Contains(waiting, p.Party) }
-		if !slices.ContainsFunc(status.Peers, mayCome) || !sleep.For(patience, hotline.DeskRetry) {
+		if !slices.ContainsFunc(status.Peers, mayCome) || !sleep.Sleep(patience, hotline.DeskRetry) {
 			slices.Sort(r.Told)
 			return waiting, ctx.Err()
 		}
@@ -274,7 +275,7 @@ func newRecoverExportCmd(a *cli.App) *cobra.Command {
 		Long: "Writes the entries of a backup to DIR, which must not exist, as hotline export does. It needs no\n" +
 			"node and no key, so a closed generation stays open to audits. hotline-audit verifies the signatures.",
 		RunE: func(_ *cobra.Command, args []string) error {
-			note, err := ceremony.ReadFile(filepath.Join(args[0], hotline.BackupCheckpoint), tlog.MaxCheckpoint)
+			note, err := chain.ReadFile(filepath.Join(args[0], hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 			if err != nil {
 				return err
 			}

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // codeNewKey refuses a suspension that may be meant for the key before.
@@ -48,7 +48,7 @@ func checkKeyToSuspend(ctx context.Context, s *cli.Session, name, given string, 
 	if given == "" && !isAsked {
 		return 0, fault.Refuse(codeNewKey,
 			"if the new key is lost too, run hotline officer suspend "+name+" --key "+id.Short(),
-			"nothing is suspended: %s got a new key at %s, and the old one no longer works", name, view.Clock(replaced))
+			"nothing is suspended: %s got a new key at %s, and the old one no longer works", name, prose.Clock(replaced))
 	}
 	return replaced, nil
 }

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -112,7 +113,7 @@ func acknowledgeCase(ctx context.Context, s *cli.Session, statement string, note
 func confirmReview(ctx context.Context, s *cli.Session, r *officer.BulkAck) error {
 	p := s.NewPrinter(s.Err)
 	confirm := func(_ *officer.Act, shown *officer.SigningReview) error {
-		p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
+		p.WriteBulkAck(s.DescribeBulkAck(*p.Formatter(), r))
 		writeCautions(p, shown)
 		return s.PromptForYes(p.Say("review-confirm") + " ")
 	}
@@ -127,12 +128,12 @@ func confirmReview(ctx context.Context, s *cli.Session, r *officer.BulkAck) erro
 		p.Line(formatAcknowledgedCount(s, r, ids))
 		return err
 	}
-	result := map[string]any{"from": view.JoinParties(r.Senders()), "statements": view.JSONValue(ids)}
+	result := map[string]any{"from": prose.JoinParties(r.Senders()), "statements": view.JSONValue(ids)}
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(formatAcknowledgedCount(s, r, ids)) })
 }
 
 func formatAcknowledgedCount(s *cli.Session, r *officer.BulkAck, ids []hotline.ID) string {
-	return s.ReaderCodebook().Say("review-done", "party", view.JoinParties(r.Senders()), "count", strconv.Itoa(len(ids)))
+	return s.ReaderCodebook().Say("review-done", "party", prose.JoinParties(r.Senders()), "count", strconv.Itoa(len(ids)))
 }
 
 // acknowledge signs and sends the acknowledgement of a statement, and prints which statement that

@@ -26,8 +26,8 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
 )
 
 // This file is inquire --by-state up to its review, which by_state_review.go shows.
@@ -293,7 +293,7 @@ func (d *floodDialogue) askAboutLines(ctx context.Context) error {
 }
 
 func (d *floodDialogue) noAnswer(text string) error {
-	return fault.Wrong("", "%s", d.p.Text("terminal.no-answer", "answer", view.OneLine(text)))
+	return fault.Wrong("", "%s", d.p.Text("terminal.no-answer", "answer", prose.OneLine(text)))
 }
 
 // askUntilValid asks a question until take accepts the answer. It shows usual as what an empty
@@ -376,7 +376,7 @@ func (d *floodDialogue) askPeriod(ctx context.Context) error {
 	const mostBars = 24 // as fit a screen
 	writeGrid(d.p, d.log.Picture(d.p.Formatter(), mostBars).Grid(d.p.Book))
 	ask := func(question codebook.Key, usual hotline.Time, end *flood.End) error {
-		return d.askUntilValid(question, view.Clock(usual), func(text string) (err error) {
+		return d.askUntilValid(question, prose.Clock(usual), func(text string) (err error) {
 			text, _ = cli.FlagValueNormalizer("from")(text) // it leaves what is no time as it is
 			*end, err = parseEnd(d.App, "", text)
 			return err

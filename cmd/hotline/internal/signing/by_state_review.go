@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -29,7 +30,7 @@ func writeGrid(p *terminal.Sheet, g flood.Grid) {
 	widths := make([]int, len(g[0]))
 	for _, row := range g {
 		for i, cell := range row {
-			widths[i] = max(widths[i], view.Width(cell))
+			widths[i] = max(widths[i], prose.Width(cell))
 		}
 	}
 	p.Line()

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // registerFormCompletions registers shell completion for the flags of a form. The choices come from
@@ -55,7 +55,7 @@ func subjectCompleter(f *form.Form) func(context.Context, *officer.Session) ([]c
 		if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
 			hits, _, err := s.Reader().Hits(ctx)
 			for i := range hits {
-				rules := view.OneLine(strings.Join(hits[i].Signatures, " | "))
+				rules := prose.OneLine(strings.Join(hits[i].Signatures, " | "))
 				list = append(list, cobra.CompletionWithDesc(hits[i].Key[:12], rules))
 			}
 			return list, err

@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -325,7 +326,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFla
 		if broken.Line > 0 { // errors in a report's sections have no line number
 			fmt.Fprintf(p, "line %d: ", broken.Line)
 		}
-		fmt.Fprintln(p, view.OneLine(broken.Text))
+		fmt.Fprintln(p, prose.OneLine(broken.Text))
 	}
 	if r.NoOffset > 0 {
 		fmt.Fprintf(p, "times without an offset: %d, read in %s: choose another with --zone\n",
@@ -347,7 +348,7 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFla
 	}
 	for i := range triageReceipts {
 		fmt.Fprintf(p, "receipt: hits that wait at %s since %s: %d, signed by the group\n",
-			triageReceipts[i].Node, view.Clock(triageReceipts[i].Time), len(triageReceipts[i].Keys))
+			triageReceipts[i].Node, prose.Clock(triageReceipts[i].Time), len(triageReceipts[i].Keys))
 	}
 	fmt.Fprintf(p, "lines: %d; alerts: %d, merged: %d, skipped: %d, broken: %d; hits: %d, queued: %d, left out: %d\n",
 		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), len(triageKeys), len(r.Hits)-len(selected))
@@ -382,7 +383,7 @@ func printOmittedAddresses(w io.Writer, list []sensor.Omission) {
 		if o.Own {
 			where = " IN YOUR TERRITORY"
 		}
-		fmt.Fprintf(w, "no hit for %s%s: %s (%s)\n", o.Address, where, o.Reason, view.OneLine(o.Report))
+		fmt.Fprintf(w, "no hit for %s%s: %s (%s)\n", o.Address, where, o.Reason, prose.OneLine(o.Report))
 	}
 	if more := len(list) - omittedShown; more > 0 {
 		fmt.Fprintf(w, "no hit for %d more addresses: --json lists all\n", more)

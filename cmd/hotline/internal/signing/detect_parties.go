@@ -10,8 +10,8 @@ import (
 
 // readPartyNetworks fetches the parties' lists. A reporter may not read them, and a failure must
 // not hold up the hits.
-func readPartyNetworks(ctx context.Context, s *cli.Session) *networks.Table {
-	table := new(networks.Table)
+func readPartyNetworks(ctx context.Context, s *cli.Session) *networks.Networks {
+	table := new(networks.Networks)
 	if !s.Profile().MayTriage() {
 		return table
 	}

@@ -13,12 +13,13 @@ import (
 	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/cmd/hotline/internal/player"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 const (
@@ -50,7 +51,7 @@ func unusableScriptError(hint, format string, args ...any) error {
 
 // loadScript reads an exercise script. Its error names the file and each faulty line.
 func loadScript(path string) (*drill.Script, error) {
-	text, err := ceremony.ReadFile(path, drill.MaxFile)
+	text, err := chain.ReadFile(path, drill.MaxFile)
 	if err != nil {
 		return nil, unusableScriptError("check the name", "%v", err)
 	}
@@ -87,7 +88,7 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 // PrintDrillScript prints the timeline of an exercise.
 func PrintDrillScript(a *cli.App, p *terminal.Sheet, s *drill.Script) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(s.Name),
-		p.Isolate(view.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
+		p.Isolate(prose.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
 	for i := range s.Steps {
 		x := &s.Steps[i]
 		line := fmt.Sprintf("  +%-9s %-8s %-12s %-16s", x.At, x.Party, x.Do, x.ID)
@@ -95,7 +96,7 @@ func PrintDrillScript(a *cli.App, p *terminal.Sheet, s *drill.Script) {
 			line += " of " + x.Of
 		}
 		if to := s.To(x); len(to) > 0 {
-			line += " to " + view.JoinParties(to) + ", " + x.Precedence.String()
+			line += " to " + prose.JoinParties(to) + ", " + x.Precedence.String()
 		}
 		fmt.Fprintln(p, strings.TrimRight(line, " "))
 	}
@@ -202,7 +203,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 func printDrillProgress(s *cli.Session, line string) {
 	p := s.NewPrinter(s.Err)
 	fmt.Fprintf(s.Err, "%s %s  %s  %s\n", p.Sign(hotline.Exercise), p.Status(hotline.Exercise),
-		view.Clock(s.Time()), view.OneLine(line))
+		prose.Clock(s.Time()), prose.OneLine(line))
 }
 
 func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
@@ -230,7 +231,7 @@ func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
 			if st.Header.Status != hotline.Exercise {
 				return unusableScriptError("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
 			}
-			v, err := player.Evaluate(ctx, s.Session, x, in)
+			v, err := player.EvaluateLog(ctx, s.Session, x, in)
 			if errors.Is(err, player.ErrOtherScript) {
 				return unusableScriptError("give the file that was announced",
 					"no statement of case %s carries the mark of this script, %s", in, x.Short())

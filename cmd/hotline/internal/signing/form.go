@@ -13,12 +13,12 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // newFormCmds returns a command for each kind of statement that officers compose. Kinds that are
@@ -97,13 +97,13 @@ func newFormCmd(a *cli.App, verb string, f *form.Form) *cobra.Command {
 		}
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) needs.Needs { return f.Needs(strings.Join(args, ""), answers) }
+	needs := func(args []string) needs.Needs { return needs.NeedsOfForm(f, strings.Join(args, ""), answers) }
 	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		return sendOrPrompt(ctx, s, f, strings.Join(args, ""), answers, file == "" && a.IsInteractive())
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if file != "" {
-			text, err := ceremony.ReadFile(file, maxBodyFile)
+			text, err := chain.ReadFile(file, maxBodyFile)
 			if err != nil {
 				return err
 			}

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -203,7 +203,7 @@ func formatInputPrompt(p *terminal.Sheet, q *guide.Question) string {
 // choiceLabel returns the label of a choice, in the reader's language if it is a code.
 func choiceLabel(p *terminal.Sheet, c form.Choice) string {
 	if c.Text == "" {
-		return p.Isolate(view.OneLine(cmp.Or(c.Words, c.Answer))) // a second line would pass for a choice
+		return p.Isolate(prose.OneLine(cmp.Or(c.Words, c.Answer))) // a second line would pass for a choice
 	}
 	return p.Text(c.Text)
 }
@@ -250,7 +250,7 @@ func parseAnswer(q *guide.Question, line string) (list []string, wrong string) {
 // isEndDate reports whether an answer ends a period with a date alone. The form must see that as
 // typed, because it means the end of that day.
 func isEndDate(q *guide.Question, answer string) bool {
-	return schema.ByFlag(q.Name).IsEnd && dayonly.Date(answer) != ""
+	return schema.ByFlag(q.Name).IsEnd && dayonly.DateOnly(answer) != ""
 }
 
 // promptOptions reads the further options of a question, up to an empty line.
@@ -349,7 +349,7 @@ func pickSubjectFromMenu(s *cli.Session, p *terminal.Sheet, noSubjectLabel strin
 		if typed == "0" && noSubjectLabel != "" {
 			return "", nil
 		}
-		if id := needs.PlainID(typed); needs.CheckID(id) == nil {
+		if id := form.PlainID(typed); form.CheckID(id) == nil {
 			return id, nil
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/homes"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // codeNotLocked is the code of a lock after which a key may still sign without a person.
@@ -45,12 +45,12 @@ func newLockCmd(a *cli.App) *cobra.Command {
 
 			err := a.PrintJSONOrText(map[string]bool{"was_open": wasOpen, "locked": faults == nil}, func(w io.Writer) {
 				for _, home := range locked {
-					fmt.Fprintf(w, "the key is locked for the folder %s\n", view.OneLine(home))
+					fmt.Fprintf(w, "the key is locked for the folder %s\n", prose.OneLine(home))
 				}
 			})
 			if faults != nil {
 				return fault.Refuse(codeNotLocked, "correct the cause that the text names, then try again",
-					"a key may still be UNLOCKED: %s", view.OneLine(faults.Error()))
+					"a key may still be UNLOCKED: %s", prose.OneLine(faults.Error()))
 			}
 			return err
 		},
@@ -67,7 +67,7 @@ func homesToLock(given string) []string {
 		return []string{given} // locking it names the fault
 	}
 
-	_, others := homes.Around(given)
+	_, others := homes.FoldersAround(given)
 	for _, h := range others {
 		if !slices.Contains(list, h.Dir) {
 			list = append(list, h.Dir)
@@ -77,15 +77,15 @@ func homesToLock(given string) []string {
 }
 
 // lockHome locks the key of one folder. It fails unless the next signature needs a typed secret.
-func lockHome(home string) (wasOpen bool, err error) {
+func lockHome(homeDir string) (wasOpen bool, err error) {
 	// Lock first: the settings may have been damaged after the key was unlocked.
-	wasOpen, err = agent.StopSigning(home)
-	settings, _, unread := officer.Load(home) // a fault in the documents does not matter here
+	wasOpen, err = agent.StopSigning(homeDir)
+	settings, _, unread := officer.Load(homeDir) // a fault in the documents does not matter here
 	switch {
 	case settings == nil:
 		return wasOpen, fmt.Errorf("--home must name your folder, and its settings must be readable: %w", unread)
 	case err == nil && settings.Passphrase != "prompt":
-		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", profile.SettingsFile, home)
+		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", profile.SettingsFile, homeDir)
 	}
 	return wasOpen, err
 }

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/picture"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -72,7 +72,7 @@ func newPictureSendCmd(a *cli.App, week *string) *cobra.Command {
 func newPictureShowCmd(a *cli.App, week *string) *cobra.Command {
 	cmd := &cobra.Command{Use: "show", Short: "Show the counts of all parties for a week", Args: cobra.NoArgs}
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
-		of, err := picture.WeekOf(*week, s.Time())
+		of, err := cases.WeekOf(*week, s.Time())
 		if err != nil {
 			return err
 		}
@@ -117,7 +117,7 @@ func newPictureShowCmd(a *cli.App, week *string) *cobra.Command {
 
 // countWeeklyIncidents counts the incidents that our party saw in the week of dateInWeek.
 func countWeeklyIncidents(ctx context.Context, s *cli.Session, dateInWeek string) (*hotline.Picture, error) {
-	week, err := picture.WeekOf(dateInWeek, s.Time())
+	week, err := cases.WeekOf(dateInWeek, s.Time())
 	if err != nil {
 		return nil, err
 	}

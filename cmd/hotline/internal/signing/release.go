@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -72,11 +73,11 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 
 // findDrafts returns the draft with an id and its lists, or else what waits in the case
 // with that id.
-func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, error) {
+func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*history.Draft, error) {
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
 		all, err := s.Reader().Drafts(ctx)
-		return append([]*view.Draft{d}, flood.ListsOf(d, all)...), err
+		return append([]*history.Draft{d}, flood.ListsOf(d, all)...), err
 	}
 	if code := hotline.Code(fault.Explain(err).Code); code != hotline.CodeNotFound && code != hotline.CodeDuplicate {
 		return nil, err // The id is that of a draft, so it must not release another.
@@ -88,10 +89,10 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, 
 }
 
 // releaseDrafts shows drafts, asks for one confirmation unless yes is set, and releases them.
-func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes bool) error {
+func releaseDrafts(ctx context.Context, s *cli.Session, list []*history.Draft, yes bool) error {
 	expect := func() {
 		for _, d := range list {
-			needs := needs.ToSign(&d.Statement.Header, d.Body)
+			needs := needs.NeedsToSign(&d.Statement.Header, d.Body)
 			needs.NewestNotes = d.Statement.Header.Kind == hotline.KindHandover
 			s.Reader().Expect(ctx, needs)
 		}
@@ -141,7 +142,7 @@ func writeRelease(ctx context.Context, s *cli.Session, p *terminal.Sheet, a *off
 }
 
 // writeDraftForReview prints a draft with its review, before the officer releases it.
-func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft, r *officer.SigningReview) {
+func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *history.Draft, r *officer.SigningReview) {
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
@@ -157,7 +158,7 @@ func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet,
 }
 
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.
-func storedDrafts(ctx context.Context, s *cli.Session) ([]view.Draft, error) {
+func storedDrafts(ctx context.Context, s *cli.Session) ([]history.Draft, error) {
 	list, bad, err := s.Reader().StoredDrafts(ctx)
 	for _, d := range bad {
 		s.Warn(d)
@@ -178,7 +179,7 @@ func listDrafts(ctx context.Context, s *cli.Session) error {
 			"waits_for": s.Profile().Author(english, s.Party(), d.Next()),
 			"expired":   d.Expired(s.Time())})
 	}
-	list = slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) })
+	list = slices.DeleteFunc(list, func(d history.Draft) bool { return d.Expired(s.Time()) })
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		for i := range list {
 			d := &list[i]
@@ -193,7 +194,7 @@ func listDrafts(ctx context.Context, s *cli.Session) error {
 
 // whatBecameOf says so if an automatic alert has overtaken a draft, or if this officer's release
 // of a follow-up would be refused.
-func whatBecameOf(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) []string {
+func whatBecameOf(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *history.Draft) []string {
 	switch d.Statement.Header.Kind {
 	case hotline.KindAlert:
 		return s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")

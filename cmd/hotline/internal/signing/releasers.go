@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/suspended"
 )
 
 // describeReleasers takes suspended officers, whom the directory still lists, out of a choice among
@@ -20,12 +20,12 @@ func describeReleasers(ctx context.Context, s *cli.Session, q *guide.Question) {
 	s.Client.Expect(ctx, &desk.Request{Ladder: &desk.LadderRequest{}})
 	// If the group cannot be asked, suspended officers stay: it refuses a draft that names one.
 	if report, err := s.Client.Ready(ctx); err == nil {
-		suspended.In(report.Findings).DropFrom(q)
+		officer.SuspendedIn(report.Findings).DropFrom(q)
 	}
 	ladder, _ := s.Connection().Ladder(ctx) // Not every role may read it.
 	for n := range q.Choices {
 		c := &q.Choices[n]
-		if len(oncall.Among([]string{c.Answer}, ladder, s.Time())) > 0 {
+		if len(oncall.OnCallAmong([]string{c.Answer}, ladder, s.Time())) > 0 {
 			c.Words = s.ReaderCodebook().Text("terminal.on-call", "officer", c.Answer)
 		}
 	}

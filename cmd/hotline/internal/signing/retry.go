@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -57,7 +58,7 @@ func resubmitPending(ctx context.Context, s *cli.Session) error {
 				fmt.Fprintf(w, "%s is a draft: %s lists the drafts that wait\n", v.ID, s.Command("hotline release"))
 				continue
 			}
-			fmt.Fprintf(w, "%s is entry %d of the log, %s\n", v.ID, v.Index, view.Clock(v.Time))
+			fmt.Fprintf(w, "%s is entry %d of the log, %s\n", v.ID, v.Index, prose.Clock(v.Time))
 		}
 		fmt.Fprintf(w, "%d of %d are settled\n", len(places), tried)
 	})

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -93,7 +92,7 @@ func confirmStatement(ctx context.Context, s *cli.Session) func(*officer.Act, *o
 }
 
 // writeStatement prints a statement before the question whether to sign it.
-func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *sign.Unsigned) {
+func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *officer.Unsigned) {
 	st := u.Whole()
 	fmt.Fprintln(p)
 	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)

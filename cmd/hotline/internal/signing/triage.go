@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -46,7 +47,7 @@ func newTriageCmd(a *cli.App) *cobra.Command {
 						if id, ok := adopted[hits[i].Key]; ok {
 							line += "; " + p.Say("hit-adopted", "id", id.Short())
 						}
-						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(view.Clock(hotline.Time(hits[i].Last))), line)
+						p.Line(p.Isolate(hits[i].Key[:12]), p.Isolate(prose.Clock(hotline.Time(hits[i].Last))), line)
 					}
 					p.Line(p.Say("hits", "count", strconv.Itoa(len(hits)), "lost", strconv.FormatUint(lost, 10)))
 					p.WriteNotice()

@@ -10,9 +10,10 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/unwarned"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -41,7 +42,7 @@ func newWithdrawCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return s.PrintJSONOrSheet(map[string]string{"withdrawn": id.String()}, func(p *terminal.Sheet) {
-			i := slices.IndexFunc(drafts, func(d view.Draft) bool { return d.Statement.ID == id })
+			i := slices.IndexFunc(drafts, func(d history.Draft) bool { return d.Statement.ID == id })
 			if i < 0 || drafts[i].Statement.Header.Kind != hotline.KindAlert {
 				p.Line(p.Say("draft-withdrawn", "id", id.Short()))
 				return
@@ -66,9 +67,9 @@ func withdrawAllStates(ctx context.Context, s *cli.Session, id string) error {
 
 // writeWithdrawnWarning says that a warning's draft is withdrawn, and what has been sent or will be
 // sent all the same.
-func writeWithdrawnWarning(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) {
+func writeWithdrawnWarning(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *history.Draft) {
 	overtaken := s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
-	c, err := s.Reader().Case(ctx, new(officer.Cases), *d.Statement.Header.Case, 0)
+	c, err := s.Reader().Case(ctx, new(cases.Index), *d.Statement.Header.Case, 0)
 	if err == nil && overtaken == nil && c.Unwarned == nil {
 		p.Line(p.Say("draft-withdrawn", "id", d.Statement.ID.Short()))
 		return
@@ -86,7 +87,7 @@ func writeWithdrawnWarning(ctx context.Context, s *cli.Session, p *terminal.Shee
 		}
 		return
 	}
-	for _, n := range unwarned.Notices(ctx, s.Reader(), p.Formatter(), c) {
+	for _, n := range officer.UnwarnedNotices(ctx, s.Reader(), p.Formatter(), c) {
 		cli.WriteWrappedText(p, n.Text)
 		p.WriteRows(n.Leaves...)
 	}

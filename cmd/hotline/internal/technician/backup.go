@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -50,7 +51,7 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 		if stale := desk.StaleAnswer(ctx); stale != nil && stale.AsOf == 0 {
 			return fault.Refuse(hotline.CodeBehind, "keep it, and run hotline ready",
 				"%s is written, and hotlined recover can read it, but it is the log of a node that cannot sign (%s)",
-				args[0], view.OneLine(stale.Node))
+				args[0], prose.OneLine(stale.Node))
 		}
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err

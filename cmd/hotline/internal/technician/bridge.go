@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/node/logqueue"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 const bridgeHelp = `Copies statements to the targets in bridge.toml, in the home directory of a reader's key. Each target
@@ -98,24 +98,24 @@ func showBridgeStatus(ctx context.Context, s *cli.Session, b *bridge.Bridge) err
 		for _, t := range list {
 			fmt.Fprintf(w, "%s: statements waiting: %d", t.Target, t.Waiting)
 			if t.Waiting > 0 {
-				fmt.Fprintf(w, ", since %s", view.Clock(t.Oldest))
+				fmt.Fprintf(w, ", since %s", prose.Clock(t.Oldest))
 			}
 			if t.Withheld > 0 {
 				fmt.Fprintf(w, "; withheld as stricter than %s: %d", t.TLP, t.Withheld)
 			}
 			if t.Error != "" {
-				fmt.Fprintf(w, "; FAILS: %s", view.OneLine(t.Error))
+				fmt.Fprintf(w, "; FAILS: %s", prose.OneLine(t.Error))
 			}
 			if t.Refused != "" {
-				fmt.Fprintf(w, "; NOT TO ALL: %s", view.OneLine(t.Refused))
+				fmt.Fprintf(w, "; NOT TO ALL: %s", prose.OneLine(t.Refused))
 			}
 			switch {
 			case t.SparedError != "":
-				fmt.Fprintf(w, "; NEW LIST NOT USED: %s", view.OneLine(t.SparedError))
+				fmt.Fprintf(w, "; NEW LIST NOT USED: %s", prose.OneLine(t.SparedError))
 			case t.Skipped > 0:
-				fmt.Fprintf(w, "; spares %s (entries skipped: %d)", view.OneLine(t.Spared), t.Skipped)
+				fmt.Fprintf(w, "; spares %s (entries skipped: %d)", prose.OneLine(t.Spared), t.Skipped)
 			case t.Spared != "":
-				fmt.Fprintf(w, "; spares %s", view.OneLine(t.Spared))
+				fmt.Fprintf(w, "; spares %s", prose.OneLine(t.Spared))
 			}
 			fmt.Fprintln(w)
 		}

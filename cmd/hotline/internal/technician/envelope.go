@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -47,7 +48,7 @@ func newEnvelopeWriteCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&id, "id", "", "only this statement: its id, or at least 8 of its first digits")
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		to := hotline.Party(strict.Party(args[0]))
-		if id = needs.PlainID(id); id != "" && needs.CheckID(id) != nil {
+		if id = form.PlainID(id); id != "" && form.CheckID(id) != nil {
 			return fault.Wrong("id", "%q is no id", id)
 		}
 		list, err := s.Courier().WriteEnvelopes(ctx, to, id, args[1])
@@ -130,7 +131,7 @@ func refusedEnvelopesError(list []view.EnvelopeOutcome) error {
 		next += "; the others are done"
 	}
 	return fault.Refuse(first.Code, next, "%d of %d not taken: %s", len(names), len(list),
-		view.Cut(strings.Join(names, ", "), 200))
+		prose.Cut(strings.Join(names, ", "), 200))
 }
 
 func newEnvelopeStatusCmd(a *cli.App) *cobra.Command {

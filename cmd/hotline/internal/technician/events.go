@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -43,7 +44,7 @@ func newEventsCmd(a *cli.App) *cobra.Command {
 			case s.JSON:
 				err = json.NewEncoder(s.Out).Encode(view.JSONValue(e))
 			default:
-				_, err = fmt.Fprintf(s.Out, "%s  %s\n", view.OneLine(e.Cursor), p.EventLine(&e))
+				_, err = fmt.Fprintf(s.Out, "%s  %s\n", prose.OneLine(e.Cursor), p.EventLine(&e))
 			}
 			if err != nil {
 				return err

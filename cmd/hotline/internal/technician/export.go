@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
@@ -93,7 +94,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			fmt.Fprintln(w, "It holds the directories of all parties: its readers see their officers' roles, and their nodes' addresses.")
 			if rotaUntil != 0 {
 				fmt.Fprintf(w, "It holds the rota of %s until %s: its readers see who is on watch, and who is on leave.\n",
-					s.Party(), view.Clock(rotaUntil))
+					s.Party(), prose.Clock(rotaUntil))
 			}
 			if withProofs {
 				forks.print(w)

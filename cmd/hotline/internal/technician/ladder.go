@@ -16,14 +16,14 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/suspended"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/ladder"
 )
 
@@ -131,7 +131,7 @@ func loadDirectoryAndTerms(a *cli.App, seat string) (in ladder.Setting, err erro
 // LoadLadder reads an escalation ladder from a file. Its error names the file and the faulty line.
 // Several faults are printed before the error, one on each line.
 func LoadLadder(a *cli.App, path string, compileContext ladder.Setting) (*hotline.Ladder, error) {
-	text, err := ceremony.ReadFile(path, ladder.MaxFile)
+	text, err := chain.ReadFile(path, ladder.MaxFile)
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func LoadLadder(a *cli.App, path string, compileContext ladder.Setting) (*hotlin
 	}
 	if l.From > compileContext.Now && !a.JSON {
 		fmt.Fprintf(a.Err, "the file's watches begin at %s: submit keeps those in force until then, "+
-			"but changes rungs and channels at once\n", view.Clock(l.From))
+			"but changes rungs and channels at once\n", prose.Clock(l.From))
 	}
 	return l, nil
 }
@@ -237,7 +237,7 @@ func newLadderShowCmd(a *cli.App) *cobra.Command {
 		}
 		if *at != "" && l.From > max(in.Now, opened) {
 			return fault.Refuse(hotline.CodeLadder, "give a later --at, or run hotline ladder show without the file for the watches in force",
-				"the file has no watches before %s", view.Clock(l.From))
+				"the file has no watches before %s", prose.Clock(l.From))
 		}
 		return showLadder(a, l, in.Terms, *at, *watches)
 	}
@@ -250,7 +250,7 @@ func warnOfSuspended(ctx context.Context, s *cli.Session) {
 	if err != nil { // the ladder is right without it
 		return
 	}
-	for _, name := range suspended.In(report.Findings) {
+	for _, name := range officer.SuspendedIn(report.Findings) {
 		fmt.Fprintf(s.Err, "The key of %s is suspended, so the group does not page this officer. "+
 			"A rung without anybody else pages all who can act.\n", hotline.Printable(name))
 	}
@@ -280,7 +280,7 @@ func showLadder(a *cli.App, l *hotline.Ladder, terms *hotline.Terms, previewTime
 	now := a.NowMillis()
 	forgetEarlierWatches(climbs, min(l.From, now))
 	return a.PrintJSONOrText(view.JSONValue(climbs), func(w io.Writer) {
-		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
+		fmt.Fprintf(w, "duties that open at %s and stay undone\n", prose.Clock(t))
 		if t < now-hotline.Time(time.Minute.Milliseconds()) {
 			fmt.Fprintln(w, "that time is past, and another ladder may have been in force: this does not show who was paged")
 		}
@@ -336,7 +336,7 @@ func newLadderSubmitCmd(a *cli.App) *cobra.Command {
 			writeLadderChanges(&changes, before, l, now)
 		}
 		if changes.Len() > 0 && len(l.Rotas) > 0 {
-			fmt.Fprintf(&changes, "every export of our log will show who is on call, and when, up to %s\n", view.Clock(l.Until))
+			fmt.Fprintf(&changes, "every export of our log will show who is on call, and when, up to %s\n", prose.Clock(l.Until))
 		}
 		mayAsk := !*yes && a.IsAttended()
 		if !*yes && !mayAsk && errBefore == nil {
@@ -387,8 +387,8 @@ func WriteLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 		}
 		fmt.Fprintf(w, "%s: %s\n", side.name, strings.Join(names, ", "))
 		for _, r := range side.rungs {
-			fmt.Fprintf(w, "  %5.1f %%  %-12s %s", float64(r.Permille)/10, view.OneLine(r.Office),
-				view.OneLine(strings.Join(r.Targets, " ")))
+			fmt.Fprintf(w, "  %5.1f %%  %-12s %s", float64(r.Permille)/10, prose.OneLine(r.Office),
+				prose.OneLine(strings.Join(r.Targets, " ")))
 			if r.Repeat > 0 {
 				fmt.Fprintf(w, "  again after %.1f %%", float64(r.Repeat)/10)
 			}
@@ -400,7 +400,7 @@ func WriteLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 	}
 	if len(l.Rotas) > 0 {
 		fmt.Fprintf(w, "rotas from %s until %s; after that every person in them is woken\n",
-			view.Clock(l.From), view.Clock(l.Until))
+			prose.Clock(l.From), prose.Clock(l.Until))
 		fmt.Fprintln(w, "auditors will read these watches in every export; fewer days in the file show less of the future")
 	}
 	for _, r := range rota.Unpack(l, 0) {
@@ -415,7 +415,7 @@ func WriteLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 }
 
 func writeRota(w io.Writer, l *hotline.Ladder, r *rota.Rota, listShifts bool) {
-	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", view.OneLine(r.Name), view.OneLine(r.Zone),
+	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", prose.OneLine(r.Name), prose.OneLine(r.Zone),
 		len(r.Watches), strings.Join(r.People, " "))
 	if !listShifts {
 		return
@@ -425,7 +425,7 @@ func writeRota(w io.Writer, l *hotline.Ladder, r *rota.Rota, listShifts bool) {
 		if x.Unplanned {
 			names += " (unplanned)"
 		}
-		fmt.Fprintf(w, "    %s  %s  %s\n", view.Clock(x.From), view.Clock(x.Until), names)
+		fmt.Fprintf(w, "    %s  %s  %s\n", prose.Clock(x.From), prose.Clock(x.Until), names)
 	}
 }
 
@@ -451,7 +451,7 @@ func writeEscalationPreview(w io.Writer, c *ladder.Climb) {
 		if len(people) == 0 {
 			people = []string{"not known"}
 		}
-		fmt.Fprintf(w, "  %s  %-12s %s", view.Clock(s.Due), view.OneLine(s.Office), strings.Join(people, ", "))
+		fmt.Fprintf(w, "  %s  %-12s %s", prose.Clock(s.Due), prose.OneLine(s.Office), strings.Join(people, ", "))
 		if s.Again > 0 {
 			fmt.Fprintf(w, "  again every %s", view.FormatDuration(time.Duration(s.Again)*time.Millisecond))
 		}

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // maxNewWatches limits the listed watches for time that had no plan. Replaced watches are all
@@ -31,7 +31,7 @@ func writeLadderChanges(w io.Writer, before, after *hotline.Ladder, now hotline.
 		}
 	}
 	if after.Until != 0 && after.Until < before.Until {
-		fmt.Fprintf(w, "all watches and covers from %s until %s are dropped\n", view.Clock(after.Until), view.Clock(before.Until))
+		fmt.Fprintf(w, "all watches and covers from %s until %s are dropped\n", prose.Clock(after.Until), prose.Clock(before.Until))
 	}
 	added := 0
 	for _, d := range rota.Compare(before, after, now) {
@@ -45,7 +45,7 @@ func writeLadderChanges(w io.Writer, before, after *hotline.Ladder, now hotline.
 			change += "  REPLACES A COVER"
 		}
 		if d.Replaces != nil || added <= maxNewWatches {
-			fmt.Fprintf(w, "rota %s  %s  %s  %s\n", d.Rota, view.Clock(d.From), view.Clock(d.Until), change)
+			fmt.Fprintf(w, "rota %s  %s  %s  %s\n", d.Rota, prose.Clock(d.From), prose.Clock(d.Until), change)
 		}
 	}
 	if added > maxNewWatches {
@@ -65,7 +65,7 @@ func checkCoversStay(before, after *hotline.Ladder, now hotline.Time) error {
 			if w.Covered && (isDropped || slices.ContainsFunc(next.Between(w.From, w.Until), w.LosesCoverTo)) {
 				return fault.Refuse(fault.CodeStopped, "put that watch into the file, or drop it with hotline ladder submit FILE --yes",
 					"the file undoes a cover in rota %s: %s from %s until %s", old.Name, strings.Join(w.Officers, " "),
-					view.Clock(w.From), view.Clock(w.Until))
+					prose.Clock(w.From), prose.Clock(w.Until))
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -76,7 +77,7 @@ func testLine(ctx context.Context, s *cli.Session, args []string) error {
 	if proxy.State == desk.PathFails && !slices.ContainsFunc(nodes, hasWorkingPath) {
 		// The wait goes on, since the proxy may return or the other side may dial us.
 		fmt.Fprintf(s.Err, "Note: no path to %s has passed its last test, and the proxy fails (%s): "+
-			"check the proxy; waiting up to %v\n", to, view.OneLine(proxy.Cause), TestLineWait)
+			"check the proxy; waiting up to %v\n", to, prose.OneLine(proxy.Cause), TestLineWait)
 	}
 	t, err := s.Signer().TryLine(ctx, to)
 	if err != nil {
@@ -101,12 +102,12 @@ const proxyTestWait = 15 * time.Second
 func reportProxyTest(ctx context.Context, s *cli.Session, to hotline.Party, before desk.PathView) {
 	ctx, cancel := context.WithTimeout(ctx, proxyTestWait)
 	defer cancel()
-	for sleep.For(ctx, 200*time.Millisecond) {
+	for sleep.Sleep(ctx, 200*time.Millisecond) {
 		nodes, err := s.Client.Paths(ctx, desk.PathsRequest{Party: to})
 		if proxy := newestProxyTest(nodes); err == nil && proxy.Tested > before.Tested {
 			if proxy.State == desk.PathFails {
 				fmt.Fprintf(s.Err, "Note: the test has arrived, but a new connection through the proxy fails "+
-					"(%s): hotline line %s shows the cause\n", view.OneLine(proxy.Cause), to)
+					"(%s): hotline line %s shows the cause\n", prose.OneLine(proxy.Cause), to)
 			}
 			return
 		}

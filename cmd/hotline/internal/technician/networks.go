@@ -16,10 +16,10 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/announce"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -67,7 +67,7 @@ func loadOurNetworks(s *cli.Session, args []string) (list []netip.Prefix, err er
 			"add them as prefixes, or name a file: hotline networks send --help",
 			"%s lists no networks of %s", profile.SettingsFile, s.Party())
 	}
-	return announce.OwnNetworks(s.Settings), nil
+	return officer.OwnNetworks(s.Settings), nil
 }
 
 func newNetworksFetchCmd(a *cli.App) *cobra.Command {
@@ -94,16 +94,16 @@ func newNetworksFetchCmd(a *cli.App) *cobra.Command {
 				left[p] = "this answer is old, and the directory may have a newer list"
 				continue
 			}
-			if left[p], err = sensor.KeepNetworks(args[0], p, view.Clock(list.Sent), list.Networks); err != nil {
+			if left[p], err = sensor.KeepNetworks(args[0], p, prose.Clock(list.Sent), list.Networks); err != nil {
 				return err
 			}
 		}
 		return s.PrintJSONOrText(map[string]any{"networks": view.JSONValue(found)}, func(w io.Writer) {
 			for _, p := range slices.Sorted(maps.Keys(found)) {
-				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, view.Clock(found[p].Sent),
+				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, prose.Clock(found[p].Sent),
 					strings.Count(string(found[p].Networks), "\n"))
 				if left[p] != "" {
-					fmt.Fprintf(w, "  not written: %s\n", view.OneLine(left[p]))
+					fmt.Fprintf(w, "  not written: %s\n", prose.OneLine(left[p]))
 				}
 			}
 			if len(found) == 0 {

@@ -94,7 +94,7 @@ func fetchProof(ctx context.Context, s *cli.Session, id string, f *proofFile) (*
 			fmt.Fprintf(s.Err, "waiting for a cosignature of entry %d: %s\n", v.Index, advice)
 			told = advice
 		}
-		if !sleep.For(ctx, hotline.RecordFresh) {
+		if !sleep.Sleep(ctx, hotline.RecordFresh) {
 			// The node refreshes its cosigned checkpoint only at this interval.
 			return nil, ctx.Err()
 		}
@@ -159,13 +159,13 @@ func writeProofFiles(s *cli.Session, v *desk.ProofView, log *officer.VerifiedLog
 			return err
 		}
 	}
-	words := s.Out
+	remarks := s.Out
 	if f.out != "" {
 		if err := keys.Write(f.out, v.Proof); err != nil {
 			return err
 		}
 	} else if !s.JSON {
-		words = s.Err
+		remarks = s.Err
 		if _, err := s.Out.Write(v.Proof); err != nil {
 			return err
 		}
@@ -176,7 +176,7 @@ func writeProofFiles(s *cli.Session, v *desk.ProofView, log *officer.VerifiedLog
 		told["outside_witnesses"] = outside
 	}
 	return s.PrintJSONOrText(told, func(io.Writer) {
-		p := s.NewPrinter(words)
+		p := s.NewPrinter(remarks)
 		p.Line(p.Say("proven", "index", strconv.FormatUint(v.Index, 10), "log", head.Origin, "size",
 			strconv.FormatUint(head.Size, 10)))
 		p.Line(p.Say("leaf", "leaf", hex.EncodeToString(leaf[:])))

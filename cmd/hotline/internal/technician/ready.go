@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/instrument"
 )
@@ -132,7 +133,7 @@ func checkLost(ctx context.Context, report *ready.Report, s *cli.Session) {
 	case len(lost) > 0:
 		addFinding(report, s, view.LostFinding(lost))
 	case err != nil && desk.StaleAnswer(ctx) == nil: // an old answer is a finding already
-		addFinding(report, s, ready.Finding{Code: ready.SendAgain, Severity: ready.Degraded, Text: view.OneLine(err.Error()),
+		addFinding(report, s, ready.Finding{Code: ready.SendAgain, Severity: ready.Degraded, Text: prose.OneLine(err.Error()),
 			Fix: "run hotline ready again; if this stays, run hotlined ready on a node's machine"})
 	}
 }

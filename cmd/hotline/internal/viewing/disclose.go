@@ -8,10 +8,13 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -40,7 +43,7 @@ func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.S
 	if yes || !s.IsInteractive() {
 		return label, nil
 	}
-	err = s.PromptForYes(p.Book.Text("terminal.disclose-confirm", "file", view.OneLine(path)) + " ")
+	err = s.PromptForYes(p.Book.Text("terminal.disclose-confirm", "file", prose.OneLine(path)) + " ")
 	if err != nil && fault.Explain(err).Code == string(fault.CodeStopped) {
 		err = fault.Refuse(fault.CodeStopped, "nothing was written", "not confirmed")
 	}
@@ -59,9 +62,9 @@ func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, pa
 	if len(v.Blind) != 32 {
 		return fault.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",
-			"there is no sealed body to disclose: %s", view.OneLine(v.Unreadable))
+			"there is no sealed body to disclose: %s", prose.OneLine(v.Unreadable))
 	}
-	if _, err := view.OpenBody(st, v.Body, v.Blind); err != nil {
+	if _, err := history.OpenBody(st, v.Body, v.Blind); err != nil {
 		return err
 	}
 	sealed := st.SealedPart()
@@ -88,7 +91,7 @@ func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, pa
 
 // checkDisclosure verifies a disclosed body without a key.
 func checkDisclosure(a *cli.App, path, documentsPath string) error {
-	text, err := ceremony.ReadFile(path, export.MaxDisclosure)
+	text, err := chain.ReadFile(path, export.MaxDisclosure)
 	if err != nil {
 		return err
 	}

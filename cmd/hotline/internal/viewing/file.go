@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -94,7 +95,7 @@ func newFileSaveCmd(a *cli.App) *cobra.Command {
 	exact := save.Flags().Bool("exact", false, "save the list of a flood as it was signed, without the column spared")
 	save.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		if *wait {
-			if err := s.Reader().AwaitFile(ctx, args[0]); err != nil {
+			if err := s.Courier().AwaitFile(ctx, args[0]); err != nil {
 				return err
 			}
 		}
@@ -107,7 +108,7 @@ func newFileSaveCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return s.PrintJSONOrSheet(view.JSONValue(f), func(p *terminal.Sheet) {
-			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
+			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", prose.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 			fmt.Fprintln(p, describeLabel(s.App, f.From, f.TLP)) // the signed bytes cannot bear it
 			if f.Marked {

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/agenda"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
@@ -80,7 +80,7 @@ func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *gro
 		if status, err = s.Reader().StatusWithAllDuties(ctx); err != nil {
 			return err
 		}
-		s.Reader().Expect(ctx, agenda.Needs(status))
+		s.Reader().Expect(ctx, cases.NeedsOfAgenda(status))
 	}
 	result, err := fetchInbox(ctx, s, filter, limit, before)
 	if err != nil {
@@ -94,7 +94,7 @@ func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *gro
 	p := s.NewPrinter(s.Out)
 	p.Now = s.Time()
 	writeWarningIfStale(ctx, p)
-	s.Reader().Expect(ctx, agenda.NeedsOfFirstWords(result.Items))
+	s.Reader().Expect(ctx, cases.NeedsOfFirstWords(result.Items))
 	var rows []view.InboxRow
 	switch {
 	case before != 0 || s.Self.IsReader():

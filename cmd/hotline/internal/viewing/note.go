@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/sign"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -127,8 +127,8 @@ func noteCase(ctx context.Context, s *cli.Session, id string, o *noteOptions) er
 	return s.PrintJSONOrSheet(notebookJSON(&b), func(p *terminal.Sheet) { writeNotebooks(p, b) })
 }
 
-func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self string) (sign.NewNote, error) {
-	n := sign.NewNote{Case: b.Case, Status: status, Act: hotline.NoteWrites, Text: officer.Typed(o.text)}
+func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self string) (officer.NewNote, error) {
+	n := officer.NewNote{Case: b.Case, Status: status, Act: hotline.NoteWrites, Text: officer.Typed(o.text)}
 	switch {
 	case o.call:
 		n.Act = hotline.NoteCalls
@@ -169,13 +169,13 @@ func writeNotebooks(p *terminal.Sheet, list ...view.Notebook) {
 		p.WriteRows(view.Row{Value: p.Text("notes.none")})
 	}
 	for _, b := range list {
-		head := []string{p.Isolate(view.OneLine(b.Case.String())), f.OwnerLine(b.Owner)}
+		head := []string{p.Isolate(prose.OneLine(b.Case.String())), f.OwnerLine(b.Owner)}
 		if b.Count != len(b.Notes) || b.Empty() {
 			head = append(head, p.Text("notes.count", "count", fmt.Sprint(b.Count)))
 		}
 		p.Line(head...)
 		for _, n := range b.Notes {
-			p.Line(append([]string{"", p.Isolate(view.OneLine(n.By)), p.Clock(n.At)}, f.NoteRemarks(&n)...)...)
+			p.Line(append([]string{"", p.Isolate(prose.OneLine(n.By)), p.Clock(n.At)}, f.NoteRemarks(&n)...)...)
 			writeNoteText(p, n.Text)
 		}
 		if b.Call != nil {
@@ -194,12 +194,12 @@ func writeNoteText(p *terminal.Sheet, text string) {
 	}
 	var lines []string
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
-		lines = append(lines, view.OneLine(line))
+		lines = append(lines, prose.OneLine(line))
 	}
 	const margin, unlimited = "    | ", 1 << 20
 	room := unlimited
 	if p.Columns > 0 {
-		room = max(10, p.Columns-view.Width(margin))
+		room = max(10, p.Columns-prose.Width(margin))
 	}
 	for _, line := range terminal.Wrap(strings.Join(lines, "\n"), room) {
 		p.Line(margin + p.Isolate(line))

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 )
@@ -95,5 +96,5 @@ func saveReport(s *cli.Session, r *view.Report, f *reportFlags) error {
 	}
 	label := max(r.TLP, f.upTo)
 	return s.PrintJSONOrTextf(map[string]string{"file": f.file, "tlp": label.String()},
-		"%s holds the report, under %s; print it from a browser\n", view.OneLine(f.file), label)
+		"%s holds the report, under %s; print it from a browser\n", prose.OneLine(f.file), label)
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -42,8 +43,8 @@ func newSearchCmd(a *cli.App) *cobra.Command {
 		}
 		return nil
 	}
-	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, words []string) error {
-		found, err := searchLog(ctx, s, strings.Join(words, " "), limit)
+	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, terms []string) error {
+		found, err := searchLog(ctx, s, strings.Join(terms, " "), limit)
 		if err != nil {
 			return err
 		}
@@ -55,7 +56,7 @@ func newSearchCmd(a *cli.App) *cobra.Command {
 // searchLog indexes the whole log and then searches it.
 func searchLog(ctx context.Context, s *cli.Session, text string, limit int) (*view.Found, error) {
 	book := s.ReaderCodebook()
-	query, err := s.Profile().ParseQuery(book, text)
+	query, err := s.ParseQuery(book, text)
 	if err != nil {
 		return nil, err
 	}
@@ -88,18 +89,18 @@ func writeSearchResults(s *cli.Session, p *terminal.Sheet, found *view.Found) {
 		p.Line(append(parts, p.Isolate(m.TLP.String()), `"`+p.Isolate(p.Formatter().MatchHeading(&m))+`"`)...)
 		p.Heading = m.TLP
 		for _, e := range m.Excerpts {
-			quote := `"` + p.Isolate(view.OneLine(e.Before+e.Match+e.After)) + `"`
+			quote := `"` + p.Isolate(prose.OneLine(e.Before+e.Match+e.After)) + `"`
 			line := "    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + ": " +
 				p.Formatter().Labelled(e.TLP, quote)
 			if e.Wrong {
-				line += "  " + p.Text("attention.corrected-wrong", "values", view.OneLine(e.Match))
+				line += "  " + p.Text("attention.corrected-wrong", "values", prose.OneLine(e.Match))
 			} else if e.Retracted && !m.Retracted {
 				line += "  " + p.Word(codebook.Stages, "retracted")
 			}
 			p.Line(line)
 		}
 		if m.Note != "" {
-			p.Line("    " + p.Text("notes.heading") + `: "` + p.Isolate(view.OneLine(m.Note)) + `"`)
+			p.Line("    " + p.Text("notes.heading") + `: "` + p.Isolate(prose.OneLine(m.Note)) + `"`)
 		}
 	}
 	switch shown, total := len(found.Matches), strconv.Itoa(found.Total); {

@@ -23,9 +23,9 @@ func ShowSentStatements(s *cli.Session, x *view.Sent, shown ...*officer.SigningR
 	}
 	result["cautions"] = CautionsJSON(shown...)
 	var requests *view.Requests
-	var words []casefile.Attack
+	var lastWords []casefile.Attack
 	if x.Place != nil {
-		requests, words = fetchInquiryProgress(s, x.Statement), fetchWordsAfterPhrase(s, x.Statement)
+		requests, lastWords = fetchInquiryProgress(s, x.Statement), fetchWordsAfterPhrase(s, x.Statement)
 	}
 	if requests != nil {
 		result["requests"] = view.JSONValue(requests)
@@ -35,7 +35,7 @@ func ShowSentStatements(s *cli.Session, x *view.Sent, shown ...*officer.SigningR
 			p.WriteSent(part)
 		}
 		writeInquiryProgress(p, requests)
-		writeVictimsWords(s, p, words)
+		writeVictimsWords(s, p, lastWords)
 	})
 }
 

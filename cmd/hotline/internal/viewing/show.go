@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -68,7 +69,7 @@ func newShowCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if !view.HasID(st, args[0]) { // the officer has named its case
+		if !history.HasID(st, args[0]) { // the officer has named its case
 			args = []string{st.ID.String()}
 		}
 		if disclose != "" {
@@ -136,7 +137,7 @@ func pointersToInboxItems(items []desk.InboxItem) (list []*desk.InboxItem) {
 // ShowStatement prints a statement, and the addresses and notes of its case. notes may be nil.
 func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, notes *view.Notebook,
 	stands Standing, addresses ...indicators.Listing) error {
-	body, err := view.OpenBody(st, v.Body, v.Blind)
+	body, err := history.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -86,19 +85,19 @@ func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listi
 
 // fetchElsewhere returns the other open attacks that list a value of a statement's case. Reading
 // them all is slow, so it does that only where the officer would be advised to unblock something.
-func fetchElsewhere(ctx context.Context, s *cli.Session, st *hotline.Statement, list []indicators.Listing) elsewhere.Result {
+func fetchElsewhere(ctx context.Context, s *cli.Session, st *hotline.Statement, list []indicators.Listing) cases.Elsewhere {
 	if !slices.ContainsFunc(list, isRetracted) {
-		return elsewhere.Result{}
+		return cases.Elsewhere{}
 	}
 	status, err := s.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
-		return elsewhere.Result{Incomplete: true}
+		return cases.Elsewhere{Incomplete: true}
 	}
-	open, unread, err := s.Reader().Attacks(ctx, new(officer.Cases), status)
+	open, unread, err := s.Reader().Attacks(ctx, new(cases.Index), status)
 	if err != nil {
-		return elsewhere.Result{Incomplete: true}
+		return cases.Elsewhere{Incomplete: true}
 	}
-	return elsewhere.Of(*st.InCase(), st.Header.Status, list, open, unread)
+	return cases.ElsewhereOf(*st.InCase(), st.Header.Status, list, open, unread)
 }
 
 // writeCaseExport prints all addresses of a statement's case in the format of another tool.

@@ -13,8 +13,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/admissions"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -24,7 +26,7 @@ type Standing struct {
 	words      []casefile.Attack
 	correction *casefile.Correction // that has replaced the statement, or nil
 	stages     *desk.CaseView       // see CaseStages
-	elsewhere  elsewhere.Result
+	elsewhere  cases.Elsewhere
 	votes      *hotline.Count // nil unless the statement is a question
 	// These are of the whole case.
 	samples     []view.Sample
@@ -63,13 +65,13 @@ func (x *Standing) writeForwardRest(p *terminal.Sheet, self hotline.Party) {
 	if x.file == nil {
 		return
 	}
-	for _, st := range admissions.Unfinished(x.file, self) {
+	for _, st := range admissions.UnfinishedAdmissions(x.file, self) {
 		a := st.Body.(*hotline.Admission)
 		p.Line()
 		p.Line(p.Text("terminal.forward-rest", "party", string(a.Adviser)))
 		fmt.Fprintf(p, "  %s %s --adviser %s --withhold %s --text QUESTION --releaser OFFICER\n",
 			codebook.Command(p.Book, "hotline admit"),
-			st.ID.Short(), a.Adviser, strings.Join(admissions.Withheld(x.file, self, a.Adviser), ","))
+			st.ID.Short(), a.Adviser, strings.Join(admissions.WithheldFromAdviser(x.file, self, a.Adviser), ","))
 	}
 }
 
@@ -89,7 +91,7 @@ func (x *Standing) correctionsSince() (list []*casefile.Correction) {
 }
 
 func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
-	return p.Formatter().Labelled(c.Label(), view.OneLine(flood.WrongInFull(p.Book, c)))
+	return p.Formatter().Labelled(c.Label(), prose.OneLine(flood.WrongInFull(p.Book, c)))
 }
 
 // writeLists says how to get each list of sources in the case, the newest first. It begins with
@@ -105,7 +107,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 	if newer != nil {
 		p.Line(p.Text("console.round-newest"), "·", size)
 		fmt.Fprintf(p, "  %s %s\n", codebook.Command(p.Book, "hotline show"), newer.ID.Short())
-		if view.TrafficOf(newer.Body).Omitted > 0 {
+		if history.TrafficOf(newer.Body).Omitted > 0 {
 			cli.WriteWrappedText(p, p.Text("console.list-awaited"))
 		}
 		name = p.Text("console.list-older")
@@ -226,9 +228,9 @@ func (x *Standing) attacksJSON(self hotline.Party) (list []attackState) {
 
 // writeVictimsWords prints what victims have said, and offers a request to stop where our word is
 // sealed.
-func writeVictimsWords(s *cli.Session, p *terminal.Sheet, words []casefile.Attack) {
+func writeVictimsWords(s *cli.Session, p *terminal.Sheet, attacks []casefile.Attack) {
 	var lines, commands []string
-	for _, w := range words {
+	for _, w := range attacks {
 		if w.Known() {
 			line := p.Text(codebook.Key("attention."+w.Says.String()), "party", string(w.Victim)) +
 				" (" + p.Isolate(p.Formatter().Clock(w.Word.Time)) + ")"

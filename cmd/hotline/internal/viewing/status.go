@@ -13,11 +13,12 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/withdrawn"
 )
 
 func newStatusCmd(a *cli.App) *cobra.Command {
@@ -175,10 +176,10 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 	l := terminal.OpenItems(readOverview(ctx, s, v), v)
 	writeWarningIfStale(ctx, p)
 	p.WriteList(l.ForHandover(), v, CommandFor)
-	writeWithdrawn(p, new(withdrawn.Reader).Read(ctx, s.Log(), nil, l.Overview, v, p.Formatter()))
+	writeWithdrawn(p, new(cases.WithdrawnReader).Read(ctx, s.Log(), nil, l.Overview, v, p.Formatter()))
 }
 
-func writeWithdrawn(p *terminal.Sheet, l withdrawn.List) {
+func writeWithdrawn(p *terminal.Sheet, l cases.Withdrawn) {
 	if l.Cases != nil {
 		p.Line(p.Text("console.shift-withdrawn"))
 	}
@@ -218,7 +219,7 @@ func CommandFor(t *view.Task) string {
 	case t.Action == view.Acknowledge:
 		return "hotline ack " + id
 	case t.Action == view.AcknowledgeAll:
-		return "hotline ack --from " + view.OneLine(string(t.Peer))
+		return "hotline ack --from " + prose.OneLine(string(t.Peer))
 	case t.Outdated || t.Stalled:
 		return "hotline withdraw " + id
 	case t.Item.Cause == desk.CauseDirector:

@@ -13,8 +13,10 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -41,7 +43,7 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	}
 	w.toRead <- status
 	if len(w.agenda.Unread) > 0 && !failed {
-		w.printLine("%s", view.OneLine(fault.Explain(w.agenda.Unread[0]).Error()))
+		w.printLine("%s", prose.OneLine(fault.Explain(w.agenda.Unread[0]).Error()))
 	}
 	w.alarms = slices.DeleteFunc(slices.Clone(w.agenda.Alarms), hasKey)
 	if len(w.alarms) > 0 && (len(old) == 0 || old[0].Subject != w.alarms[0].Subject) {
@@ -59,7 +61,7 @@ func AddSlowParts(ctx context.Context, s *officer.Session, o *view.Overview, sta
 	defer cancel()
 	var failed [3]error
 	var wg sync.WaitGroup
-	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(officer.Cases), status) })
+	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(cases.Index), status) })
 	wg.Go(func() { o.Business, o.OlderBusiness, failed[1] = s.Reader().Business(ctx, status) })
 	o.Unsent, failed[2] = flood.Unsent(ctx, s)
 	wg.Wait()
@@ -81,7 +83,7 @@ func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- view.Overview)
 			var slow view.Overview
 			AddSlowParts(ctx, w.Session, &slow, status)
 			sendUnlessCanceled(ctx, results, slow)
-			sleep.For(ctx, slowPartsPause)
+			sleep.Sleep(ctx, slowPartsPause)
 		case <-ctx.Done():
 			return
 		}
@@ -114,7 +116,7 @@ func (w *Watch) alarmLine(p *terminal.Sheet) string {
 func (w *Watch) printAlarm() {
 	if w.screen == nil && !w.JSON && len(w.alarms) > 0 {
 		p := w.sheet()
-		w.printLine("%s  %s", p.Isolate(view.Clock(w.groupTime())), p.Paint(w.alarms[0].Status, w.alarmLine(p)))
+		w.printLine("%s  %s", p.Isolate(prose.Clock(w.groupTime())), p.Paint(w.alarms[0].Status, w.alarmLine(p)))
 	}
 }
 
@@ -130,7 +132,7 @@ func (s *Screen) listLines(width, room int) []string {
 	o.Agenda, o.Marked, o.MarkedCut = *s.agenda, s.marked, s.markedCut
 	p.WriteList(terminal.OpenItems(&o, &now).WithoutAlarms(hasKey), &now, s.CommandFor)
 	for _, err := range s.slow.Unread {
-		p.Line(view.OneLine(fault.Explain(err).Error()))
+		p.Line(prose.OneLine(fault.Explain(err).Error()))
 	}
 	if out.Len() == 0 {
 		return nil

@@ -26,8 +26,9 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
 )
 
 // panel identifies what the full-screen watch currently shows.
@@ -78,7 +79,7 @@ type Screen struct {
 
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.BulkAck
-	draft  *view.Draft            // if not nil, the draft that is shown and will be released
+	draft  *history.Draft         // if not nil, the draft that is shown and will be released
 	flood  *flood.Release         // if not nil, all that is released together with draft
 	act    *officer.Act           // signs review, pending, or else a draft without a flood
 	shown  *officer.SigningReview // of act or flood
@@ -458,7 +459,7 @@ func (s *Screen) detailLines(ctx context.Context) []string {
 		p.Line(p.ItemLine(&list[i]))
 	}
 	if err != nil {
-		p.Line(p.Text("console.talk-incomplete"), view.OneLine(err.Error()))
+		p.Line(p.Text("console.talk-incomplete"), prose.OneLine(err.Error()))
 	}
 	return s.wrapForPanel(out.String())
 }

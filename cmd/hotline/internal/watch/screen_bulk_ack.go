@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
 )
 
 // openBulkAcknowledgement shows every waiting statement of the chosen statement's sender, grouped
@@ -27,7 +27,7 @@ func (s *Screen) openBulkAcknowledgement(ctx context.Context) {
 	}
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
+	p.WriteBulkAck(s.DescribeBulkAck(*p.Formatter(), r))
 	s.panel, s.review, s.from = panelPages, r, 0
 	s.pages = s.wrapForPanel(out.String())
 }
@@ -50,7 +50,7 @@ func (s *Screen) isOnLastReviewPage() bool {
 func (s *Screen) acknowledgeReviewed(ctx context.Context) (string, error) {
 	err := s.signAct(ctx)
 	ids := s.review.Acknowledged
-	return s.Book.Say("review-done", "party", view.JoinParties(s.review.Senders()), "count", strconv.Itoa(len(ids))), err
+	return s.Book.Say("review-done", "party", prose.JoinParties(s.review.Senders()), "count", strconv.Itoa(len(ids))), err
 }
 
 // selectedMultiStatementRow returns the selected statement's row if that row aggregates several

@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -37,7 +39,7 @@ func (s *Screen) headLines(p *terminal.Sheet, width int) []string {
 	}
 	if s.lost != nil {
 		head = append(head, p.Paint(hotline.Actual,
-			p.Short(b.Say("line-lost", "why", view.OneLine(s.lost.Error())), 0)))
+			p.Short(b.Say("line-lost", "why", prose.OneLine(s.lost.Error())), 0)))
 	}
 	if s.drift != 0 {
 		head = append(head, terminal.Wrap(b.Text("console.clock-wrong", "span",
@@ -90,7 +92,7 @@ func (s *Screen) Frame(width, height int) []string {
 	case panelUnlock:
 		label := b.Text("console.passphrase", "officer", s.Settings.Officer)
 		if a, err := token.ParseAddress(s.Settings.Key); err == nil {
-			label = b.Text("console.pin", "officer", s.Settings.Officer, "token", view.OneLine(a.Token))
+			label = b.Text("console.pin", "officer", s.Settings.Officer, "token", prose.OneLine(a.Token))
 		}
 		lines, help = []string{label + ": " + strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
 		lines = append(lines, terminal.Wrap(s.unlocksFor, width)...)
@@ -192,16 +194,16 @@ func (s *Screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 			lines = append(lines, "  "+p.Isolate(line))
 		}
 	}
-	if title := view.TitleOf(c.body); title != "" {
+	if title := history.TitleOf(c.body); title != "" {
 		quote(title)
 	}
-	if f := view.FactsOf(c.body); f != nil {
+	if f := history.FactsOf(c.body); f != nil {
 		lines = append(lines, terminal.Wrap(p.Formatter().IncidentSentence(c.st.Header.From, f), width)...)
 		for _, advice := range p.Formatter().TranslateCodes("advice", f.Advice) {
 			lines = append(lines, terminal.Wrap(advice, width)...)
 		}
 	}
-	if text := view.TextOf(c.body); text != "" {
+	if text := history.TextOf(c.body); text != "" {
 		lines = append(lines, "")
 		quote(text)
 		for _, row := range p.Formatter().Fields().AddSaid(&c.st.Header, c.body).Rows {
@@ -211,7 +213,7 @@ func (s *Screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 		}
 	}
 	if c.body == nil {
-		lines = append(lines, terminal.Wrap(p.Say("hidden", "why", view.OneLine(c.view.Unreadable)), width)...)
+		lines = append(lines, terminal.Wrap(p.Say("hidden", "why", prose.OneLine(c.view.Unreadable)), width)...)
 	}
 	return lines
 }

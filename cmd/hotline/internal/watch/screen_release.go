@@ -8,6 +8,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -45,7 +47,7 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	}
 	if err == nil && s.flood == nil {
 		all, _ := s.Reader().Drafts(ctx) // If they cannot be read, each list gets its own release.
-		err = s.reviewAct(ctx, s.PrepareRelease(append([]*view.Draft{d}, flood.ListsOf(d, all)...)...))
+		err = s.reviewAct(ctx, s.PrepareRelease(append([]*history.Draft{d}, flood.ListsOf(d, all)...)...))
 	}
 	if err != nil {
 		s.showError(err)
@@ -108,7 +110,7 @@ func (w *Watch) refreshDrafts() {
 func (w *Watch) printDraft() {
 	if w.screen == nil && !w.JSON && len(w.drafts) > 0 {
 		d, b := &w.drafts[0], w.Book
-		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())),
+		w.printLine("%s  %s  (%s)", b.Isolate(prose.Clock(w.groupTime())),
 			w.sheet().Paint(d.Status, w.draftStatusLine()),
 			b.Isolate(codebook.Command(b, "hotline release "+d.Subject.Short())))
 	}

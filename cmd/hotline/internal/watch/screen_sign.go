@@ -63,7 +63,7 @@ func (s *Screen) signPanelLines(width int) []string {
 func (s *Screen) signingPromptLines(width int) []string {
 	b := s.Book
 	if s.review != nil {
-		signs := s.Profile().DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
+		signs := s.DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
 		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
 	}
 	if s.pending.Kind == hotline.KindDetection {

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
 )
@@ -212,7 +213,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 						t.Errorf("%s, %d columns, panel %d: %d lines", l, width, w.panel, len(frame))
 					}
 					for _, line := range frame {
-						if n := view.Width(line); n > width {
+						if n := prose.Width(line); n > width {
 							t.Errorf("%s: %d columns of %d: %q", l, n, width, line)
 						}
 					}

@@ -21,6 +21,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -260,10 +262,10 @@ func (w *Watch) printReceivedWarningFacts(ctx context.Context, e *desk.Event) {
 	}
 	p := w.sheet().Formatter()
 	label := p.Isolate(st.Label().String())
-	if view.FactsOf(body) != nil {
+	if history.FactsOf(body) != nil {
 		w.printLine("    %s  %s", label, p.FactsLine(w.Documents, st, body))
 	}
-	for _, line := range p.TrafficLines(view.TrafficOf(body)) {
+	for _, line := range p.TrafficLines(history.TrafficOf(body)) {
 		w.printLine("    %s  %s", label, p.Isolate(line))
 	}
 }
@@ -292,7 +294,7 @@ func (w *Watch) countdownLine() string {
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
 	}
-	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel(d.Status) + w.retractedMark(d.Subject) + "  " + seat +
+	return b.Isolate(prose.Clock(w.groupTime())) + "  " + w.statusLabel(d.Status) + w.retractedMark(d.Subject) + "  " + seat +
 		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
 			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.formatTimeLeft(d), "command",
 			"hotline ack "+d.Subject.Short())
@@ -347,5 +349,5 @@ func (w *Watch) printLine(format string, args ...any) {
 // printError prints an error of the watch itself, using the codebook sentence called name.
 func (w *Watch) printError(name string, err error) {
 	b := w.Book
-	w.printLine("%s  %s", b.Isolate(w.sheet().Hour(w.Time())), b.Say(name, "why", view.OneLine(err.Error())))
+	w.printLine("%s  %s", b.Isolate(w.sheet().Hour(w.Time())), b.Say(name, "why", prose.OneLine(err.Error())))
 }

@@ -12,7 +12,7 @@ import (
 // counts, and then the first party in the alphabet, so that the order of the exports plays no part.
 func TestBoundsNameTheirSigners(t *testing.T) {
 	for _, signers := range [][]hotline.Party{{"XC", "XD"}, {"XD", "XC"}} {
-		table := NewTable(t.TempDir(), 3)
+		table := NewBoundsTable(t.TempDir(), 3)
 		defer table.Close()
 		err := errors.Join(table.AddLower(0, "XB", 10), table.AddUpper(2, "XB", 20))
 		for _, p := range signers {
@@ -21,7 +21,7 @@ func TestBoundsNameTheirSigners(t *testing.T) {
 		if err := errors.Join(err, table.Propagate()); err != nil {
 			t.Fatal(err)
 		}
-		for entry, want := range []Bounds{{10, "XB", 20, "XC"}, {10, "XC", 20, "XC"}, {10, "XC", 20, "XB"}} {
+		for entry, want := range []EntryBounds{{10, "XB", 20, "XC"}, {10, "XC", 20, "XC"}, {10, "XC", 20, "XB"}} {
 			if got, err := table.At(uint64(entry)); err != nil || got != want {
 				t.Errorf("%v, entry %d: %+v, %v; want %+v", signers, entry, got, err, want)
 			}
@@ -61,7 +61,7 @@ func (f *faultyLeaves) Update(uint64, func(*leaf)) error {
 func TestFaultOfTheFileIsReported(t *testing.T) {
 	for good := range 2 {
 		leaves := &faultyLeaves{good: good}
-		table := &Table{size: 1, leaves: leaves}
+		table := &BoundsTable{size: 1, leaves: leaves}
 		err := table.Propagate()
 		table.Close()
 		if !errors.Is(err, io.ErrShortWrite) || !leaves.closed {

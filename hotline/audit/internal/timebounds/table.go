@@ -1,5 +1,5 @@
 // Package timebounds finds, for each entry of a log, the span in which it must have been logged
-// (SPEC §7.10). The judge decides which signatures count, and enters them in a [Table].
+// (SPEC §7.10). The judge decides which signatures count, and enters them in a [BoundsTable].
 package timebounds
 
 import (
@@ -9,39 +9,39 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// Bounds holds the times between which an entry was logged, and whose signatures prove them. A time
+// EntryBounds holds the times between which an entry was logged, and whose signatures prove them. A time
 // is 0 if no signature bounds it.
-type Bounds struct {
+type EntryBounds struct {
 	After    hotline.Time
 	AfterBy  hotline.Party
 	Before   hotline.Time
 	BeforeBy hotline.Party
 }
 
-// Table holds the bounds of every entry of one export, in a temporary file.
-type Table struct {
+// BoundsTable holds the bounds of every entry of one export, in a temporary file.
+type BoundsTable struct {
 	size    uint64
 	leaves  leafArray
 	signers []hotline.Party // by number; number 0 is no signer
 	numbers map[hotline.Party]uint32
 }
 
-// leaf is the stored form of Bounds.
+// leaf is the stored form of EntryBounds.
 type leaf struct {
 	after, before     hotline.Time
 	afterBy, beforeBy uint32
 }
 
-// leafArray hides a spill.Array from the packages that name Table.
+// leafArray hides a spill.Array from the packages that name BoundsTable.
 type leafArray interface {
 	At(index uint64) (leaf, error)
 	Update(index uint64, modify func(*leaf)) error
 	Close()
 }
 
-// NewTable returns a table of size entries without bounds. Its file lies in dir.
-func NewTable(dir string, size uint64) *Table {
-	return &Table{size: size, leaves: spill.NewArray(dir, "bounds", size, leafSize, encodeLeaf, decodeLeaf),
+// NewBoundsTable returns a table of size entries without bounds. Its file lies in dir.
+func NewBoundsTable(dir string, size uint64) *BoundsTable {
+	return &BoundsTable{size: size, leaves: spill.NewArray(dir, "bounds", size, leafSize, encodeLeaf, decodeLeaf),
 		signers: []hotline.Party{""}, numbers: map[hotline.Party]uint32{}}
 }
 
@@ -60,12 +60,12 @@ func decodeLeaf(b []byte, x *leaf) {
 }
 
 // Size returns the number of entries.
-func (t *Table) Size() uint64 { return t.size }
+func (t *BoundsTable) Size() uint64 { return t.size }
 
-func (t *Table) Close() { t.leaves.Close() }
+func (t *BoundsTable) Close() { t.leaves.Close() }
 
 // number returns the number under which a party is stored, assigning one if needed.
-func (t *Table) number(p hotline.Party) uint32 {
+func (t *BoundsTable) number(p hotline.Party) uint32 {
 	n, ok := t.numbers[p]
 	if !ok {
 		n = uint32(len(t.signers))
@@ -76,7 +76,7 @@ func (t *Table) number(p hotline.Party) uint32 {
 }
 
 // AddLower records that an entry holds a signature made at the given time, and so cannot be older.
-func (t *Table) AddLower(entry uint64, signer hotline.Party, at hotline.Time) error {
+func (t *BoundsTable) AddLower(entry uint64, signer hotline.Party, at hotline.Time) error {
 	return t.leaves.Update(entry, func(b *leaf) {
 		if at > b.after || at == b.after && signer < t.signers[b.afterBy] {
 			b.after, b.afterBy = at, t.number(signer)
@@ -86,7 +86,7 @@ func (t *Table) AddLower(entry uint64, signer hotline.Party, at hotline.Time) er
 
 // AddUpper records that a signature made at the given time covers an entry, so the entry cannot be
 // newer.
-func (t *Table) AddUpper(entry uint64, signer hotline.Party, at hotline.Time) error {
+func (t *BoundsTable) AddUpper(entry uint64, signer hotline.Party, at hotline.Time) error {
 	return t.leaves.Update(entry, func(b *leaf) {
 		if b.before == 0 || at < b.before || at == b.before && signer < t.signers[b.beforeBy] {
 			b.before, b.beforeBy = at, t.number(signer)
@@ -96,7 +96,7 @@ func (t *Table) AddUpper(entry uint64, signer hotline.Party, at hotline.Time) er
 
 // Propagate applies each lower bound to all later entries, and each upper bound to all earlier
 // ones. Call it once, after the last bound was added.
-func (t *Table) Propagate() error {
+func (t *BoundsTable) Propagate() error {
 	var last leaf
 	inheritLower := func(b *leaf) {
 		if b.after < last.after {
@@ -125,7 +125,7 @@ func (t *Table) Propagate() error {
 }
 
 // At returns the bounds of an entry.
-func (t *Table) At(entry uint64) (Bounds, error) {
+func (t *BoundsTable) At(entry uint64) (EntryBounds, error) {
 	b, err := t.leaves.At(entry)
-	return Bounds{b.after, t.signers[b.afterBy], b.before, t.signers[b.beforeBy]}, err
+	return EntryBounds{b.after, t.signers[b.afterBy], b.before, t.signers[b.beforeBy]}, err
 }

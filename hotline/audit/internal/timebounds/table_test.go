@@ -13,7 +13,7 @@ import (
 func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 	t.Parallel()
 	const size = 7*spill.BlockRecords*spill.MaxBlocks + 13
-	table := NewTable(t.TempDir(), size)
+	table := NewBoundsTable(t.TempDir(), size)
 	defer table.Close()
 	type fact struct {
 		entry uint64
@@ -40,7 +40,7 @@ func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 		t.Fatal(err)
 	}
 	for entry := range uint64(size) {
-		var want Bounds
+		var want EntryBounds
 		for _, f := range lower {
 			if f.entry <= entry {
 				want.After = max(want.After, f.at)

@@ -16,25 +16,25 @@ const maxDepth = 64
 // maxTokens limits the words, strings and symbols of a pattern, and so the size of its tree.
 const maxTokens = 1_000_000
 
-// Op is the way in which a Node combines its children.
-type Op int
+// PatternOp is the way in which a PatternNode combines its children.
+type PatternOp int
 
 const (
-	Compare  Op = iota // a single comparison, which is a leaf of the pattern
-	Or                 // true if any child matches
-	And                // true if all children match one observation
-	Sequence           // true if each child matches a separate observation (AND or FOLLOWEDBY)
+	PatternCompare  PatternOp = iota // a single comparison, which is a leaf of the pattern
+	PatternOr                        // true if any child matches
+	PatternAnd                       // true if all children match one observation
+	PatternSequence                  // true if each child matches a separate observation (AND or FOLLOWEDBY)
 )
 
-// Node is a pattern or a part of it. Qualifiers such as WITHIN are checked and not kept.
-type Node struct {
-	Op         Op
-	Children   []*Node
-	Comparison Comparison // set only if Op is Compare
+// PatternNode is a pattern or a part of it. Qualifiers such as WITHIN are checked and not kept.
+type PatternNode struct {
+	Op         PatternOp
+	Children   []*PatternNode
+	Comparison PatternComparison // set only if PatternOp is PatternCompare
 }
 
-// Comparison tests one property of an object.
-type Comparison struct {
+// PatternComparison tests one property of an object.
+type PatternComparison struct {
 	// object path in lower case, without indexes and quotes: "network-traffic:src_ref.value"
 	Path     string
 	Operator string // the operator in upper case; "!=" becomes a negated "="
@@ -42,8 +42,8 @@ type Comparison struct {
 	Values   []string // the compared values, without quotes and escapes
 }
 
-// Parse returns the syntax tree of a pattern.
-func Parse(pattern string) (*Node, error) {
+// ParsePattern returns the syntax tree of a pattern.
+func ParsePattern(pattern string) (*PatternNode, error) {
 	p := &parser{text: pattern}
 	p.nextToken()
 	n := p.parseExpression(false, 0)
@@ -60,7 +60,7 @@ type kind int
 
 const (
 	end kind = iota
-	word
+	wordToken
 	quoted
 	symbol
 )
@@ -100,7 +100,7 @@ func (p *parser) nextToken() {
 	switch {
 	case n < 0:
 		n = len(rest)
-		if p.kind = word; n == 0 {
+		if p.kind = wordToken; n == 0 {
 			p.kind = end
 		}
 	case n == 0 && strings.IndexByte(quotes, rest[0]) >= 0:
@@ -111,7 +111,7 @@ func (p *parser) nextToken() {
 		p.scanString(p.start + 1)
 		return
 	case n > 0:
-		p.kind = word
+		p.kind = wordToken
 	default:
 		p.kind, n = symbol, 1
 		if len(rest) > 1 && slices.Contains([]string{"!=", "<>", "<=", ">=", "=="}, rest[:2]) {
@@ -154,38 +154,38 @@ func (p *parser) expect(token string) {
 }
 
 // parseList parses operands with a keyword between them.
-func (p *parser) parseList(op Op, keyword string, operand func() *Node) *Node {
-	children := []*Node{operand()}
+func (p *parser) parseList(op PatternOp, keyword string, operand func() *PatternNode) *PatternNode {
+	children := []*PatternNode{operand()}
 	for p.accept(keyword) {
 		children = append(children, operand())
 	}
 	if len(children) == 1 {
 		return children[0]
 	}
-	return &Node{Op: op, Children: children}
+	return &PatternNode{Op: op, Children: children}
 }
 
 // parseExpression parses comparisons (inside square brackets) or observations (outside). AND binds
 // tighter than OR, and OR tighter than FOLLOWEDBY.
-func (p *parser) parseExpression(inSquareBrackets bool, depth int) *Node {
+func (p *parser) parseExpression(inSquareBrackets bool, depth int) *PatternNode {
 	if depth > maxDepth {
 		p.fail(fmt.Sprintf("at most %d nested brackets", maxDepth))
 		return nil
 	}
-	and := Sequence
+	and := PatternSequence
 	if inSquareBrackets {
-		and = And
+		and = PatternAnd
 	}
-	operand := func() *Node { return p.parseOperand(inSquareBrackets, depth) }
-	all := func() *Node { return p.parseList(and, "AND", operand) }
-	oneOf := func() *Node { return p.parseList(Or, "OR", all) }
+	operand := func() *PatternNode { return p.parseOperand(inSquareBrackets, depth) }
+	all := func() *PatternNode { return p.parseList(and, "AND", operand) }
+	oneOf := func() *PatternNode { return p.parseList(PatternOr, "OR", all) }
 	if inSquareBrackets {
 		return oneOf()
 	}
-	return p.parseList(Sequence, "FOLLOWEDBY", oneOf)
+	return p.parseList(PatternSequence, "FOLLOWEDBY", oneOf)
 }
 
-func (p *parser) parseOperand(inSquareBrackets bool, depth int) (n *Node) {
+func (p *parser) parseOperand(inSquareBrackets bool, depth int) (n *PatternNode) {
 	switch {
 	case p.accept("("):
 		n = p.parseExpression(inSquareBrackets, depth+1)
@@ -225,11 +225,11 @@ var operators = []string{
 	"=", "<", ">", "<=", ">=", "IN", "LIKE", "MATCHES", "ISSUBSET", "ISSUPERSET",
 }
 
-func (p *parser) parseComparison() *Node {
-	c := Comparison{Negated: p.accept("NOT")}
+func (p *parser) parseComparison() *PatternNode {
+	c := PatternComparison{Negated: p.accept("NOT")}
 	if p.accept("EXISTS") {
 		c.Operator, c.Path = "EXISTS", p.parsePath()
-		return &Node{Comparison: c}
+		return &PatternNode{Comparison: c}
 	}
 	c.Path = p.parsePath()
 	c.Negated = c.Negated != p.accept("NOT")
@@ -245,7 +245,7 @@ func (p *parser) parseComparison() *Node {
 	p.nextToken()
 	if c.Operator != "IN" {
 		c.Values = []string{p.parseLiteral()}
-		return &Node{Comparison: c}
+		return &PatternNode{Comparison: c}
 	}
 	p.expect("(")
 	for p.err == nil && !p.accept(")") {
@@ -254,7 +254,7 @@ func (p *parser) parseComparison() *Node {
 		}
 		c.Values = append(c.Values, p.parseLiteral())
 	}
-	return &Node{Comparison: c}
+	return &PatternNode{Comparison: c}
 }
 
 func (p *parser) parsePath() string {
@@ -278,7 +278,7 @@ func (p *parser) parsePath() string {
 }
 
 func (p *parser) parseLiteral() string {
-	bare := p.kind == word
+	bare := p.kind == wordToken
 	text := p.takeWordOrString("a value")
 	if bare && p.accept(".") {
 		text += "." + p.takeWordOrString("a fraction")
@@ -288,7 +288,7 @@ func (p *parser) parseLiteral() string {
 
 // takeWordOrString consumes a word or a string.
 func (p *parser) takeWordOrString(expectedForError string) (tokenText string) {
-	if p.kind != word && p.kind != quoted {
+	if p.kind != wordToken && p.kind != quoted {
 		p.fail(expectedForError)
 	}
 	text := p.token

@@ -6,15 +6,15 @@ import (
 	"testing"
 )
 
-func describe(n *Node) string {
-	if c := n.Comparison; n.Op == Compare {
+func describe(n *PatternNode) string {
+	if c := n.Comparison; n.Op == PatternCompare {
 		return fmt.Sprintf("%s %s%s %q", c.Path, map[bool]string{true: "!"}[c.Negated], c.Operator, c.Values)
 	}
 	var parts []string
 	for _, child := range n.Children {
 		parts = append(parts, describe(child))
 	}
-	return map[Op]string{Or: "or", And: "and", Sequence: "seq"}[n.Op] + "(" + strings.Join(parts, ", ") + ")"
+	return map[PatternOp]string{PatternOr: "or", PatternAnd: "and", PatternSequence: "seq"}[n.Op] + "(" + strings.Join(parts, ", ") + ")"
 }
 
 var patterns = map[string]string{
@@ -40,7 +40,7 @@ var patterns = map[string]string{
 // Promise: a pattern parses as the STIX grammar says, and a syntax error gives its offset.
 func TestParse(t *testing.T) {
 	for pattern, want := range patterns {
-		n, err := Parse(pattern)
+		n, err := ParsePattern(pattern)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = describe(n)
@@ -57,11 +57,11 @@ func FuzzParse(f *testing.F) {
 		f.Add(pattern)
 	}
 	f.Fuzz(func(t *testing.T, pattern string) {
-		n, err := Parse(pattern)
+		n, err := ParsePattern(pattern)
 		if err != nil || strings.Count(pattern, "(") > maxDepth/2 {
 			return
 		}
-		again, err := Parse("(" + pattern + ")")
+		again, err := ParsePattern("(" + pattern + ")")
 		if err != nil || describe(again) != describe(n) {
 			t.Fatalf("%q changes in parentheses: %v", pattern, err)
 		}

@@ -45,7 +45,7 @@ func normalize(text string) string {
 	if strings.Contains(text, "*") {
 		text = emphasised().ReplaceAllString(text, "$1")
 	}
-	return values.WithPlainTimes(defang.Undo(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
+	return values.WithPlainTimes(defang.Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
 }
 
 var mailQuote = lazy.Regexp(`^(?: {0,3}>)+ ?`)

@@ -213,7 +213,7 @@ func SettleSlashes(list []Mention) {
 func Address(text string) (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
-		addr, err = netip.ParseAddr(defang.Undo(text))
+		addr, err = netip.ParseAddr(defang.Refang(text))
 	}
 	return addr.Unmap().WithZone(""), err == nil
 }

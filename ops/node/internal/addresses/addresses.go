@@ -41,10 +41,10 @@ const (
 	exchangeTimeout = 3 * time.Second
 )
 
-// Config is what a Book needs.
-type Config struct {
+// AddressConfig is what a AddressBook needs.
+type AddressConfig struct {
 	Node     *config.Config // as at the start
-	Docs     *documents.View
+	Docs     *documents.Documents
 	Group    *group.Group
 	Channels *page.Pager
 	Log      *slog.Logger
@@ -52,14 +52,14 @@ type Config struct {
 	Replaced func(channel, officer string)
 }
 
-// Book is safe for concurrent use.
-type Book struct {
-	Config
+// AddressBook is safe for concurrent use.
+type AddressBook struct {
+	AddressConfig
 	saving  sync.Mutex // held while the settings are changed and saved
 	current atomic.Pointer[inForce]
 }
 
-// inForce is one state of a Book. It is never changed.
+// inForce is one state of a AddressBook. It is never changed.
 type inForce struct {
 	node     *config.Config // as last reloaded
 	settings settings
@@ -69,9 +69,9 @@ type inForce struct {
 	unconfirmed []string // see settings.unconfirmed
 }
 
-// Open reads the saved settings, and gives them to the channels.
-func Open(c Config) (*Book, error) {
-	b := &Book{Config: c}
+// OpenAddressBook reads the saved settings, and gives them to the channels.
+func OpenAddressBook(c AddressConfig) (*AddressBook, error) {
+	b := &AddressBook{AddressConfig: c}
 	saved, err := load(c.Node.Data)
 	if err != nil {
 		c.Log.Error("the saved addresses of officers cannot be read: this node takes them from the other nodes, "+
@@ -82,7 +82,7 @@ func Open(c Config) (*Book, error) {
 
 // Reload puts channels, which were opened for cfg, in place of the node's. They get their addresses
 // first, so that no page goes to one that is out of date.
-func (b *Book) Reload(cfg *config.Config, channels *page.Pager) error {
+func (b *AddressBook) Reload(cfg *config.Config, channels *page.Pager) error {
 	b.saving.Lock()
 	defer b.saving.Unlock()
 	if err := b.use(cfg, b.current.Load().settings, channels); err != nil {
@@ -92,7 +92,7 @@ func (b *Book) Reload(cfg *config.Config, channels *page.Pager) error {
 	return nil
 }
 
-func (b *Book) use(cfg *config.Config, s settings, channels *page.Pager) error {
+func (b *AddressBook) use(cfg *config.Config, s settings, channels *page.Pager) error {
 	sum := sha256.Sum256(s.encode())
 	directories := slices.Concat(b.Docs.Folder.Of(b.Docs.Party), b.Docs.OwnDirectoriesInLedger())
 	officers := withoutRemoved(s.over(cfg), directories)
@@ -105,16 +105,16 @@ func (b *Book) use(cfg *config.Config, s settings, channels *page.Pager) error {
 }
 
 // Pages returns the settings of the channels with which this node pages.
-func (b *Book) Pages() []config.Page { return b.current.Load().node.Pages }
+func (b *AddressBook) Pages() []config.Page { return b.current.Load().node.Pages }
 
 // Officers returns the officers as this node pages them.
-func (b *Book) Officers() []config.Officer { return b.current.Load().officers }
+func (b *AddressBook) Officers() []config.Officer { return b.current.Load().officers }
 
 // Digest returns the value of ready.Node.AddressBook.
-func (b *Book) Digest() string { return b.current.Load().digest }
+func (b *AddressBook) Digest() string { return b.current.Load().digest }
 
 // UnconfirmedAlarm says whose pages may go to a predecessor of the same name, or returns "".
-func (b *Book) UnconfirmedAlarm() string {
+func (b *AddressBook) UnconfirmedAlarm() string {
 	list := b.current.Load().unconfirmed
 	if len(list) == 0 {
 		return ""
@@ -125,7 +125,7 @@ func (b *Book) UnconfirmedAlarm() string {
 
 // Set changes an officer's language, unless it is "", and the addresses that o names; an empty
 // address is removed. It returns a sentence for each node that has not confirmed the change.
-func (b *Book) Set(ctx context.Context, o config.Officer) (unconfirmed []string, err error) {
+func (b *AddressBook) Set(ctx context.Context, o config.Officer) (unconfirmed []string, err error) {
 	b.exchangeWith(ctx, b.Group.OtherNodes()) // the change must be dated after all that others know
 	changes, err := b.settingsFor(o)
 	if err != nil {
@@ -139,7 +139,7 @@ func (b *Book) Set(ctx context.Context, o config.Officer) (unconfirmed []string,
 }
 
 // settingsFor checks a change, and returns it as settings that are newer than all others.
-func (b *Book) settingsFor(o config.Officer) (changes settings, err error) {
+func (b *AddressBook) settingsFor(o config.Officer) (changes settings, err error) {
 	d, held, cfg := b.Docs.OwnDirectory(), b.current.Load().settings, b.current.Load().node
 	if d.OfficerByName(o.Name) == nil {
 		return nil, fmt.Errorf("directory %d has no officer %q: check the name, or import the directory that lists it",
@@ -173,7 +173,7 @@ func (b *Book) settingsFor(o config.Officer) (changes settings, err error) {
 }
 
 // merge saves other settings together with ours, and then pages by them.
-func (b *Book) merge(other settings) error {
+func (b *AddressBook) merge(other settings) error {
 	b.saving.Lock()
 	defer b.saving.Unlock()
 	before := b.current.Load().settings
@@ -186,7 +186,7 @@ func (b *Book) merge(other settings) error {
 	return b.use(b.current.Load().node, after, b.Channels) // the directory may have changed, too
 }
 
-func (b *Book) mergeEncoded(raw []byte) error {
+func (b *AddressBook) mergeEncoded(raw []byte) error {
 	var other settings
 	if err := json.Unmarshal(raw, &other); err != nil {
 		return err
@@ -202,7 +202,7 @@ func (b *Book) mergeEncoded(raw []byte) error {
 }
 
 // Answer takes in the settings of another node, and replies with ours.
-func (b *Book) Answer(raw []byte) *group.Reply {
+func (b *AddressBook) Answer(raw []byte) *group.Reply {
 	if err := b.mergeEncoded(raw); err != nil {
 		return &group.Reply{Code: hotline.CodeInternal, Text: err.Error()}
 	}
@@ -211,7 +211,7 @@ func (b *Book) Answer(raw []byte) *group.Reply {
 
 // Sync exchanges settings with the nodes whose reports show other ones. A node that was down or is
 // new gets them this way.
-func (b *Book) Sync(ctx context.Context, reports []ready.Node) {
+func (b *AddressBook) Sync(ctx context.Context, reports []ready.Node) {
 	if err := b.merge(nil); err != nil { // a directory may have removed an officer
 		b.Log.Error("the addresses of officers cannot be saved", "why", err)
 	}
@@ -226,7 +226,7 @@ func (b *Book) Sync(ctx context.Context, reports []ready.Node) {
 
 // Fetch asks the other nodes for their settings. If one answers, it saves the result even if that
 // is empty: the file tells "hotline node start" that a new node has the addresses of its group.
-func (b *Book) Fetch(ctx context.Context) {
+func (b *AddressBook) Fetch(ctx context.Context) {
 	others := b.Group.OtherNodes()
 	if failed := b.exchangeWith(ctx, others); len(failed) == len(others) {
 		return // Sync tries again
@@ -238,12 +238,12 @@ func (b *Book) Fetch(ctx context.Context) {
 	}
 }
 
-func (b *Book) save(s settings) error {
-	return store.Replace(filepath.Join(b.Node.Data, datadir.Addresses), s.encode(), true)
+func (b *AddressBook) save(s settings) error {
+	return store.Replace(filepath.Join(b.Node.Data, datadir.AddressesFile), s.encode(), true)
 }
 
 // exchangeWith exchanges settings with these nodes, and returns a sentence for each that failed.
-func (b *Book) exchangeWith(ctx context.Context, names []string) []string {
+func (b *AddressBook) exchangeWith(ctx context.Context, names []string) []string {
 	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
 	defer cancel()
 	request, faults := &group.Request{Addresses: b.current.Load().settings.encode()}, make([]string, len(names))

@@ -16,14 +16,14 @@ func TestChangedAddressIsKeptByEveryNode(t *testing.T) {
 		on := func(channel, address string) config.Officer {
 			return config.Officer{Name: "XA-L1", Addresses: map[string]string{channel: address}}
 		}
-		var books []*Book
+		var books []*AddressBook
 		replaced := make(chan string, 10)
 		for _, n := range w.Group(2) {
 			cfg := &config.Config{Data: t.TempDir(), Officers: []config.Officer{on("app", "old")},
 				Pages: []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: "http://127.0.0.1:0"}}}
 			channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
 			nodetest.Must(t, err)
-			b, err := Open(Config{Node: cfg, Docs: n.Docs, Group: n.Group, Channels: channels, Log: nodetest.Log,
+			b, err := OpenAddressBook(AddressConfig{Node: cfg, Docs: n.Docs, Group: n.Group, Channels: channels, Log: nodetest.Log,
 				Replaced: func(channel, officer string) { replaced <- n.Name + " " + channel + " " + officer }})
 			nodetest.Must(t, err)
 			n.Answer(func(r *group.Request) *group.Reply { return b.Answer(r.Addresses) })
@@ -39,13 +39,13 @@ func TestChangedAddressIsKeptByEveryNode(t *testing.T) {
 			t.Fatalf("%q, %v, or not the right address is tested", unconfirmed, err)
 		}
 		cfg := books[1].Node
-		saved, err := Saved(cfg, nil)
-		if err != nil || saved[0].Addresses["app"] != "new" || Stranded(cfg) != nil || books[1].UnconfirmedAlarm() != "" {
-			t.Errorf("saved: %+v, %v; warnings: %q, %q", saved, err, Stranded(cfg), books[1].UnconfirmedAlarm())
+		saved, err := SavedAddresses(cfg, nil)
+		if err != nil || saved[0].Addresses["app"] != "new" || StrandedAddresses(cfg) != nil || books[1].UnconfirmedAlarm() != "" {
+			t.Errorf("saved: %+v, %v; warnings: %q, %q", saved, err, StrandedAddresses(cfg), books[1].UnconfirmedAlarm())
 		}
 		cfg.Pages[0].Name = "push"
 		cfg.Officers[0] = on("push", "old")
-		if warnings := Stranded(cfg); len(warnings) != 1 {
+		if warnings := StrandedAddresses(cfg); len(warnings) != 1 {
 			t.Errorf("after the renaming: %q", warnings)
 		}
 	})

@@ -153,7 +153,7 @@ func (s settings) encode() []byte {
 }
 
 func load(data string) (s settings, err error) {
-	path := filepath.Join(data, datadir.Addresses)
+	path := filepath.Join(data, datadir.AddressesFile)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -167,9 +167,9 @@ func load(data string) (s settings, err error) {
 	return s.merge(nil, nil), nil
 }
 
-// Gather saves the newest of the addresses in some backups or data directories in a new data
+// GatherAddresses saves the newest of the addresses in some backups or data directories in a new data
 // directory. It skips a damaged file, as a node that starts does.
-func Gather(data string, from []string) error {
+func GatherAddresses(data string, from []string) error {
 	var all settings
 	for _, dir := range from {
 		saved, _ := load(dir)
@@ -178,18 +178,18 @@ func Gather(data string, from []string) error {
 	if len(all) == 0 {
 		return nil
 	}
-	return store.Replace(filepath.Join(data, datadir.Addresses), all.encode(), true)
+	return store.Replace(filepath.Join(data, datadir.AddressesFile), all.encode(), true)
 }
 
-// Saved returns the officers as the node of this configuration pages them. The node need not run.
-func Saved(cfg *config.Config, directories []*hotline.SignedDirectory) ([]config.Officer, error) {
+// SavedAddresses returns the officers as the node of this configuration pages them. The node need not run.
+func SavedAddresses(cfg *config.Config, directories []*hotline.SignedDirectory) ([]config.Officer, error) {
 	s, err := load(cfg.Data)
 	return withoutRemoved(s.over(cfg), directories), err
 }
 
-// Stranded returns a warning for each officer whose saved address is for a channel that cfg lacks,
+// StrandedAddresses returns a warning for each officer whose saved address is for a channel that cfg lacks,
 // while one from cfg is in use: after a channel is renamed, that may be the one which was replaced.
-func Stranded(cfg *config.Config) (warnings []string) {
+func StrandedAddresses(cfg *config.Config) (warnings []string) {
 	s, _ := load(cfg.Data) // Saved reports the error
 	for _, o := range cfg.Officers {
 		lost := slices.IndexFunc(s, func(x setting) bool {

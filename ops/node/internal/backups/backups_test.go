@@ -287,7 +287,7 @@ func TestStreamPassesOnlyWholeAnswers(t *testing.T) {
 
 // Promise: a backup that was added survives a power cut, since older ones are pruned next.
 func TestAddedBackupSurvivesAPowerCut(t *testing.T) {
-	disk := powercut.Watch(t)
+	disk := powercut.WatchDisk(t)
 	f := Folder(disk.Dir)
 	tested := filepath.Join(f.Scratch(), "tested")
 	if err := os.MkdirAll(tested, 0o700); err != nil {

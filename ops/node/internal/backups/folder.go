@@ -33,9 +33,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // nameLayout has no colons, which FAT and Windows forbid.
@@ -82,7 +82,7 @@ func (f Folder) List() (list []Kept, err error) {
 
 func readKept(dir string) Kept {
 	k := Kept{Dir: dir}
-	note, _ := ceremony.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
+	note, _ := chain.ReadFile(filepath.Join(dir, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
 	if c, err := tlog.ClaimedCheckpoint(note); err == nil && isBackup(dir) {
 		k.Generation, _ = strconv.ParseUint(c.Origin[strings.LastIndex(c.Origin, "/")+1:], 10, 64)
 		k.Size, k.Root = c.Size, c.Root

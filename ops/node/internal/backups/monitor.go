@@ -87,7 +87,7 @@ func OpenMonitor(cfg *config.Config, now func() hotline.Time, log *slog.Logger) 
 
 // Run notes when the alarm begins, until ctx ends, so that a restart does not interrupt it.
 func (m *Monitor) Run(ctx context.Context) {
-	for !m.elsewhere && sleep.For(ctx, time.Minute) {
+	for !m.elsewhere && sleep.Sleep(ctx, time.Minute) {
 		m.noteAlarm()
 	}
 }

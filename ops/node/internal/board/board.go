@@ -49,8 +49,8 @@ type Config struct {
 	Store    *store.Store
 	Keys     *keyring.Keyring
 	Log      *slog.Logger
-	Clock    *steady.Clock
-	Pulse    *pulse.Monitor
+	Clock    *steady.SteadyClock
+	Pulse    *pulse.PulseMonitor
 	Officers func() []*hotline.Officer
 	HitPause time.Duration
 	Notify   func([]ledger.Effect) // tells the desks that watch this node
@@ -199,7 +199,7 @@ func (b *Board) Run(ctx context.Context) {
 	loop := b.Pulse.Watch("the list of what needs a person")
 	defer loop.End()
 	wasComplete := false
-	for led := b.Now(); sleep.Second(ctx); {
+	for led := b.Now(); sleep.SleepToSecond(ctx); {
 		loop.Turn()
 		if !wasComplete {
 			loop.Wait() // after a start or a replay there may be years of the log to read
@@ -225,7 +225,7 @@ func (b *Board) Run(ctx context.Context) {
 		b.calls, b.loneCalls, b.leaderless = calls, loneCalls, f.Now-led >= leaderWait
 		b.mu.Unlock()
 		if len(due) > 0 {
-			wake.Up(b.due)
+			wake.Wake(b.due)
 			b.Notify(pageEffects(due, f.Now))
 		}
 	}

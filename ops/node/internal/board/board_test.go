@@ -20,7 +20,7 @@ func TestTakeNeedsAStatementThatWaits(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		n := w.Alone()
 		b := Open(Config{DataDir: t.TempDir(), Store: n.Store, Log: nodetest.Log,
-			Clock:            steady.New(steady.WallAndUptime(time.Now)),
+			Clock:            steady.NewSteadyClock(steady.WallAndUptime(time.Now)),
 			Officers:         func() []*hotline.Officer { return nil },
 			ListsLost:        func(*ledger.State) []attention.ListsLost { return nil },
 			Notify:           func([]ledger.Effect) {},

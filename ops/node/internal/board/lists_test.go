@@ -27,7 +27,7 @@ func TestListOfAFloodPagesLikeItsSample(t *testing.T) {
 			officers = append(officers, &o)
 		}
 		b := Open(Config{DataDir: t.TempDir(), Store: n.Store, Keys: n.Keys(), Log: nodetest.Log,
-			Clock:            steady.New(steady.WallAndUptime(time.Now)),
+			Clock:            steady.NewSteadyClock(steady.WallAndUptime(time.Now)),
 			Officers:         func() []*hotline.Officer { return officers },
 			ListsLost:        func(*ledger.State) []attention.ListsLost { return nil },
 			LacksClockQuorum: func() bool { return false }})

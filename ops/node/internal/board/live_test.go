@@ -70,8 +70,8 @@ func TestOnlyTheFirstReadingMayTakeLong(t *testing.T) {
 			stuck     bool
 		}{"first": {n, 0, false}, "later": {n, 3 * time.Second, true}, "without history": {n.Lagging(), 3 * time.Second, false}} {
 			from := time.Now().Add(c.hangsFrom)
-			b := Open(Config{DataDir: t.TempDir(), Store: c.node.Store, Log: nodetest.Log, Pulse: new(pulse.Monitor),
-				Clock: steady.New(steady.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return nil },
+			b := Open(Config{DataDir: t.TempDir(), Store: c.node.Store, Log: nodetest.Log, Pulse: new(pulse.PulseMonitor),
+				Clock: steady.NewSteadyClock(steady.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return nil },
 				ListsLost: func(*ledger.State) []attention.ListsLost { return nil }, Notify: func([]ledger.Effect) {},
 				LacksClockQuorum: func() bool { return false },
 				LacksLeader: func() bool {

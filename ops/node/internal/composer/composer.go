@@ -23,7 +23,7 @@ import (
 // Composer builds, signs and submits the statements of the group.
 type Composer struct {
 	Self  string // this node's name
-	Docs  *documents.View
+	Docs  *documents.Documents
 	Keys  *keyring.Keyring
 	Store *store.Store
 	Group *group.Group

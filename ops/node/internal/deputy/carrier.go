@@ -34,7 +34,7 @@ const (
 type Carrier struct {
 	Group   *group.Group
 	Line    *link.Line
-	Roster  *roster.Tracker
+	Roster  *roster.RosterTracker
 	Log     *slog.Logger
 	MaySign func() error
 	// CanCarry reports whether a voter carries questions, and whether it had a line to a peer. That

@@ -39,7 +39,7 @@ func newAnswering(t *testing.T, w *nodetest.World, n *nodetest.Node) *answering 
 	ring := n.Keys()
 	current := func(context.Context) error { return nil }
 	b := board.Open(board.Config{DataDir: t.TempDir(), Store: n.Store, Keys: ring, Log: nodetest.Log,
-		Clock: steady.New(steady.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
+		Clock: steady.NewSteadyClock(steady.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
 		ListsLost: func(*ledger.State) []attention.ListsLost { return nil }, LacksClockQuorum: func() bool { return false }})
 	d := &Dispatcher{Store: n.Store, Now: nodetest.Now, Log: nodetest.Log, CatchUp: current,
 		Behind: func() error { return nil },
@@ -47,7 +47,7 @@ func newAnswering(t *testing.T, w *nodetest.World, n *nodetest.Node) *answering 
 			Receipt: func(uint64) ([]byte, error) { return nil, nil }},
 		Status: &Status{Store: n.Store, Now: nodetest.Now, Board: b, Cosigned: func() *desk.CosignedView { return nil },
 			Lines: func() []link.PeerStatus { return nil },
-			Ready: func() ready.Report { return ready.Report{Desks: make([]visits.Desk, 1)} }},
+			Ready: func() ready.Report { return ready.Report{Desks: make([]visits.DeskVisit, 1)} }},
 		Notes: &Notes{Store: n.Store, Keys: ring, Board: b, CatchUp: current,
 			Commit: func(_ context.Context, c *ledger.Command) error {
 				n.Commit(c)

@@ -100,7 +100,7 @@ func (ex *Exporter) awaitCanSign(ctx context.Context) bool {
 	defer cancel()
 	for {
 		err := ex.CanSign()
-		if hotline.CodeOf(err) != hotline.CodeBusy || !sleep.Second(ctx) {
+		if hotline.CodeOf(err) != hotline.CodeBusy || !sleep.SleepToSecond(ctx) {
 			return err == nil
 		}
 	}

@@ -18,7 +18,7 @@ type Exporter struct {
 	Store *store.Store
 	Heads *witness.HeadCache
 	Keys  *keyring.Keyring
-	Docs  *documents.View
+	Docs  *documents.Documents
 	// CanSign fails if this node may not sign, or lacks part of its log.
 	CanSign    func() error
 	Checkpoint func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log

@@ -26,11 +26,11 @@ type Status struct {
 	Now      func() hotline.Time
 	Member   *replica.Member
 	Ready    func() ready.Report
-	Listing  func() *listing.Details
+	Listing  func() *listing.NodeDetails
 	Cosigned func() *desk.CosignedView
 	Lines    func() []link.PeerStatus
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView
-	Roster   *roster.Tracker
+	Roster   *roster.RosterTracker
 	Endpoint *endpoint.Endpoint
 	Board    *board.Board
 }

@@ -34,14 +34,14 @@ const (
 // then call Load. It is safe for concurrent use.
 type Visitors struct {
 	Node    string
-	Docs    *documents.View
+	Docs    *documents.Documents
 	Now     func() hotline.Time
 	Log     *slog.Logger
 	Reports func() []ready.Node // of the group's nodes
 
 	path   string
 	mu     sync.Mutex
-	record visits.Record
+	record visits.Visits
 	open   map[string]int // connections, by officer
 }
 
@@ -91,10 +91,10 @@ func (v *Visitors) enter(officer string) (leave func()) {
 }
 
 // Report returns the value of ready.Node.Visits.
-func (v *Visitors) Report() *visits.Record {
+func (v *Visitors) Report() *visits.Visits {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return &visits.Record{Assumed: v.record.Assumed, Last: maps.Clone(v.record.Last)}
+	return &visits.Visits{Assumed: v.record.Assumed, Last: maps.Clone(v.record.Last)}
 }
 
 // Run merges the records of the other nodes, and saves each change, until ctx ends. It saves once
@@ -111,7 +111,7 @@ func (v *Visitors) Run(ctx context.Context) {
 			v.Log.Warn("the times at which desks connected cannot be saved", "why", err)
 		}
 	}
-	for save(); sleep.For(ctx, visitsSyncInterval); save() {
+	for save(); sleep.Sleep(ctx, visitsSyncInterval); save() {
 		v.update(v.Reports(), &v.Docs.NewestOwnDirectory().Directory, v.Now())
 	}
 	save()

@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/wake"
@@ -32,10 +33,10 @@ const (
 	writeRetry = time.Minute
 )
 
-// Cache keeps the accepted documents and the suspensions on disk. A starting node has no ledger
+// DocumentCache keeps the accepted documents and the suspensions on disk. A starting node has no ledger
 // until its group has a leader, yet it must know the group's nodes to elect one, and which keys to
 // refuse.
-type Cache struct {
+type DocumentCache struct {
 	dir       string
 	changed   chan struct{}
 	suspended suspendedKeys          // the suspended keys as read at startup
@@ -44,8 +45,8 @@ type Cache struct {
 
 // OpenCache opens the cache in the data directory and reads the key suspensions saved there. If
 // they are unreadable it logs a warning, and only the ledger's suspensions apply.
-func OpenCache(data string, log *slog.Logger) *Cache {
-	c := &Cache{dir: filepath.Join(data, CacheDir), changed: make(chan struct{}, 1)}
+func OpenCache(data string, log *slog.Logger) *DocumentCache {
+	c := &DocumentCache{dir: filepath.Join(data, CacheDir), changed: make(chan struct{}, 1)}
 	b, err := os.ReadFile(filepath.Join(c.dir, suspendedFile))
 	if err == nil {
 		err = json.Unmarshal(b, &c.suspended)
@@ -66,7 +67,7 @@ type suspendedKeys struct {
 // SuspendedKeyIDs returns the ids of the keys that are suspended while the directory with this
 // number is in force. It merges the ledger's suspensions with the cached ones, because a
 // ledger that is still replaying may lack some.
-func (c *Cache) SuspendedKeyIDs(directoryInForce uint64, inLedger []ledger.Suspension) (ids []string) {
+func (c *DocumentCache) SuspendedKeyIDs(directoryInForce uint64, inLedger []ledger.Suspension) (ids []string) {
 	if directoryInForce <= c.suspended.Directory {
 		ids = slices.Clone(c.suspended.Keys)
 	}
@@ -83,7 +84,7 @@ func SaveSuspended(data string, directory uint64, list []ledger.Suspension) erro
 	if len(list) == 0 {
 		return nil
 	}
-	c := &Cache{dir: filepath.Join(data, CacheDir)}
+	c := &DocumentCache{dir: filepath.Join(data, CacheDir)}
 	if err := keys.MkdirAll(c.dir, 0o700); err != nil {
 		return err
 	}
@@ -101,12 +102,12 @@ func SavedSuspended(data string, log *slog.Logger) (ids []string, written time.T
 }
 
 // MarkChanged makes Run write the cache again. It never blocks.
-func (c *Cache) MarkChanged() {
-	wake.Up(c.changed)
+func (c *DocumentCache) MarkChanged() {
+	wake.Wake(c.changed)
 }
 
 // LastWriteError says why the cache could not be written, or returns "".
-func (c *Cache) LastWriteError() string {
+func (c *DocumentCache) LastWriteError() string {
 	if text := c.writeErr.Load(); text != nil {
 		return *text
 	}
@@ -114,7 +115,7 @@ func (c *Cache) LastWriteError() string {
 }
 
 // Run writes the cache after each change, and once more when ctx ends.
-func (c *Cache) Run(ctx context.Context, from *store.Store) {
+func (c *DocumentCache) Run(ctx context.Context, from *store.Store) {
 	for stopped := false; ; {
 		var retry <-chan time.Time
 		if err := c.write(from); err != nil {
@@ -139,7 +140,7 @@ func (c *Cache) Run(ctx context.Context, from *store.Store) {
 // write stores the versions of the convention, our directories, and the newest directory of each
 // other party. It removes only older files, because a ledger that is replaying may be behind the
 // cache.
-func (c *Cache) write(from *store.Store) error {
+func (c *DocumentCache) write(from *store.Store) error {
 	var keep, drop [][]byte
 	var suspended suspendedKeys
 	from.View(func(s *ledger.State) {
@@ -188,7 +189,7 @@ func (c *Cache) write(from *store.Store) error {
 	return c.writeSuspended(suspended)
 }
 
-func (c *Cache) writeSuspended(suspended suspendedKeys) error {
+func (c *DocumentCache) writeSuspended(suspended suspendedKeys) error {
 	b, err := json.Marshal(suspended)
 	if err != nil {
 		return err
@@ -197,7 +198,7 @@ func (c *Cache) writeSuspended(suspended suspendedKeys) error {
 }
 
 func replaceIfChanged(path string, data []byte) error {
-	if old, err := ceremony.ReadFile(path, hotline.MaxDocument); err == nil && bytes.Equal(old, data) {
+	if old, err := chain.ReadFile(path, hotline.MaxDocument); err == nil && bytes.Equal(old, data) {
 		return nil
 	}
 	return keys.Replace(path, data, 0o600)

@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/ops/party/ceremony"
 )
 
-// View looks up conventions and directories in two sources: the documents folder and the ledger.
-type View struct {
+// Documents looks up conventions and directories in two sources: the documents folder and the ledger.
+type Documents struct {
 	Party  hotline.Party // our party
 	Folder *ceremony.Documents
 	Store  *store.Store
@@ -28,11 +28,13 @@ type View struct {
 }
 
 // OwnDirectoryInFolder returns our newest directory in the folder.
-func (v *View) OwnDirectoryInFolder() *hotline.SignedDirectory { return v.Folder.Directory(v.Party) }
+func (v *Documents) OwnDirectoryInFolder() *hotline.SignedDirectory {
+	return v.Folder.Directory(v.Party)
+}
 
 // LastInFolderWith returns the folder's newest directory of our present log that lists a node, or
 // nil.
-func (v *View) LastInFolderWith(node string) *hotline.SignedDirectory {
+func (v *Documents) LastInFolderWith(node string) *hotline.SignedDirectory {
 	for _, d := range slices.Backward(v.Folder.Of(v.Party)) {
 		if d.Node(node) != nil && d.Generation == v.OwnDirectoryInFolder().Generation {
 			return d
@@ -42,13 +44,13 @@ func (v *View) LastInFolderWith(node string) *hotline.SignedDirectory {
 }
 
 // ConventionsInLedger returns the versions of the convention that the ledger holds, oldest first.
-func (v *View) ConventionsInLedger() (list []*hotline.SignedConvention) {
+func (v *Documents) ConventionsInLedger() (list []*hotline.SignedConvention) {
 	v.Store.View(func(s *ledger.State) { list = s.Conventions() })
 	return list
 }
 
 // Conventions returns the versions of the convention from whichever source has more, oldest first.
-func (v *View) Conventions() []*hotline.SignedConvention {
+func (v *Documents) Conventions() []*hotline.SignedConvention {
 	if list := v.ConventionsInLedger(); len(list) > len(v.Folder.Conventions) {
 		return list
 	}
@@ -56,14 +58,14 @@ func (v *View) Conventions() []*hotline.SignedConvention {
 }
 
 // OwnDirectoryInLedger returns our newest directory in the ledger, or nil.
-func (v *View) OwnDirectoryInLedger() (d *hotline.SignedDirectory) {
+func (v *Documents) OwnDirectoryInLedger() (d *hotline.SignedDirectory) {
 	v.Store.View(func(s *ledger.State) { d = s.Directory(s.Self()) })
 	return d
 }
 
 // OwnDirectoryInState returns our directory in force in the ledger's state or, while the state has
 // none, the one in the documents folder.
-func (v *View) OwnDirectoryInState(s *ledger.State) *hotline.SignedDirectory {
+func (v *Documents) OwnDirectoryInState(s *ledger.State) *hotline.SignedDirectory {
 	if d := s.Directory(s.Self()); d != nil {
 		return d
 	}
@@ -71,20 +73,20 @@ func (v *View) OwnDirectoryInState(s *ledger.State) *hotline.SignedDirectory {
 }
 
 // OwnDirectory returns our directory in force.
-func (v *View) OwnDirectory() (d *hotline.SignedDirectory) {
+func (v *Documents) OwnDirectory() (d *hotline.SignedDirectory) {
 	v.Store.View(func(s *ledger.State) { d = v.OwnDirectoryInState(s) })
 	return d
 }
 
 // OwnDirectoriesInLedger returns our directories that the ledger remembers, oldest first.
-func (v *View) OwnDirectoriesInLedger() (list []*hotline.SignedDirectory) {
+func (v *Documents) OwnDirectoriesInLedger() (list []*hotline.SignedDirectory) {
 	v.Store.View(func(s *ledger.State) { list = s.Directories(s.Self()) })
 	return list
 }
 
 // OwnDirectoriesOfGeneration returns our directories of the current generation, from the ledger and
 // the folder, newest first. The list is never empty.
-func (v *View) OwnDirectoriesOfGeneration() []*hotline.SignedDirectory {
+func (v *Documents) OwnDirectoriesOfGeneration() []*hotline.SignedDirectory {
 	list, generation := slices.Clone(v.Folder.Of(v.Party)), v.OwnDirectoryInFolder().Generation
 	v.Store.View(func(s *ledger.State) {
 		if s.Directory(v.Party) != nil {
@@ -97,12 +99,12 @@ func (v *View) OwnDirectoriesOfGeneration() []*hotline.SignedDirectory {
 }
 
 // NewestOwnDirectory returns our newest directory, which the ledger may not have accepted yet.
-func (v *View) NewestOwnDirectory() *hotline.SignedDirectory {
+func (v *Documents) NewestOwnDirectory() *hotline.SignedDirectory {
 	return v.OwnDirectoriesOfGeneration()[0]
 }
 
 // LogKeys returns our log keys from the ledger and the folder, including retired ones.
-func (v *View) LogKeys() (list []keys.Public) {
+func (v *Documents) LogKeys() (list []keys.Public) {
 	for _, d := range slices.Backward(slices.Concat(v.Folder.Of(v.Party), v.OwnDirectoriesInLedger())) {
 		if d.KeepsLog() && !slices.Contains(list, d.Log) {
 			list = append(list, d.Log)
@@ -136,7 +138,7 @@ func NewestDirectoriesInFolder(docs *ceremony.Documents) []*hotline.SignedDirect
 // ValidateDocument refuses a document that Apply would refuse, so that a peer cannot fill the Raft
 // log with bad documents. It verifies signatures only of unknown documents, and without the store's
 // lock, because a large directory takes a while.
-func (v *View) ValidateDocument(raw []byte) (err error) {
+func (v *Documents) ValidateDocument(raw []byte) (err error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return err
@@ -227,7 +229,7 @@ func EncodedNewerThan(st *store.Store, conventionVersion, ourDirectoryNumber uin
 
 // MissingFromLedger returns the documents in the folder that the ledger lacks, in the order to
 // propose them.
-func (v *View) MissingFromLedger() (raws [][]byte) {
+func (v *Documents) MissingFromLedger() (raws [][]byte) {
 	var versions int
 	known := map[hotline.Party]uint64{}
 	v.Store.View(func(s *ledger.State) {
@@ -252,7 +254,7 @@ func (v *View) MissingFromLedger() (raws [][]byte) {
 // directoriesOurLogAccepts returns those of a party's directories that our log can accept. It
 // returns only as many as the ledger remembers, because more would exceed the rate limit of SPEC
 // §5.3 rule 13.
-func (v *View) directoriesOurLogAccepts(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
+func (v *Documents) directoriesOurLogAccepts(all []*hotline.SignedDirectory) []*hotline.SignedDirectory {
 	list := slices.Clone(all[max(0, len(all)-hotline.DirectoryMemory):])
 	var generation uint64
 	v.Store.View(func(s *ledger.State) { generation = s.Generation() })

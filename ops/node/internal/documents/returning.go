@@ -12,7 +12,7 @@ import (
 // CheckReturningKeys refuses a directory of ours that brings back a key which the group has taken
 // out of use. Like the check for a lock-out, it cannot be a rule of the ledger. It ignores all
 // other faults of a document.
-func (v *View) CheckReturningKeys(raw []byte) error {
+func (v *Documents) CheckReturningKeys(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.Kind != hotline.KindDirectory || st.Header.From != v.Party {
 		return nil
 	}

@@ -63,9 +63,9 @@ func (c Caller) hasLostRightsIn(now Caller) bool {
 	return now.Officer.Until < c.Officer.Until || slices.ContainsFunc(c.Officer.Roles, gone)
 }
 
-// Roster says who may connect. Its answers change with the directories; call
+// admitter says who may connect. Its answers change with the directories; call
 // [Endpoint.Reauthorize] after each change.
-type Roster interface {
+type admitter interface {
 	// CallerByKey returns the owner of a key, and whether the key may use the protocol.
 	CallerByKey(alpn string, key keys.Public) (Caller, bool)
 	// GroupNodeByName returns a node of our group by name.
@@ -83,7 +83,7 @@ type Config struct {
 	// a simulated network, so TCP is then never dialled.
 	OpenSocket func(*net.UDPAddr) (net.PacketConn, error)
 	Key        *keys.Private
-	Roster     Roster
+	Roster     admitter
 	Log        *slog.Logger
 	Count      func(event string) // counts a refused connection in the metrics
 	Fatal      func(error)        // stops the process

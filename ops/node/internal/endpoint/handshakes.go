@@ -42,7 +42,7 @@ const (
 // handshakeLimiter limits the unfinished handshakes on both sockets, so that a flood can neither
 // exhaust memory nor lock out known callers, and one source can lock out nobody else.
 type handshakeLimiter struct {
-	roster Roster
+	roster admitter
 	count  func(event string)
 
 	mu       sync.Mutex

@@ -45,7 +45,7 @@ func (g GroupNetwork) Try(ctx context.Context, member string) error {
 	if err != nil {
 		return err
 	}
-	sleep.For(conn.Context(), refusalWait)
+	sleep.Sleep(conn.Context(), refusalWait)
 	if wasRefused(conn) {
 		return errKeyRefused
 	}

@@ -89,7 +89,7 @@ func (e *Endpoint) inboundIdleFor(key keys.Public) time.Duration {
 	idle := time.Duration(math.MaxInt64)
 	for conn, who := range e.open {
 		if who.key == key {
-			idle = min(idle, shaper.Of(conn).IdleFor())
+			idle = min(idle, shaper.Shaped(conn).IdleFor())
 		}
 	}
 	return idle

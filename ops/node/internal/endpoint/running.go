@@ -30,9 +30,9 @@ func RunningNodes(ctx context.Context, listen string, nodes []hotline.Node) (nam
 		}
 	}
 	defer socket.Close()
-	transport := desk.Transport(socket)
-	defer transport.Close()
-	dialer := paths.NewDialer(transport, nil)
+	tr := desk.Transport(socket)
+	defer tr.Close()
+	dialer := paths.NewDialer(tr, nil)
 	defer dialer.Close()
 
 	asking, cancel := context.WithTimeout(ctx, runningTimeout)

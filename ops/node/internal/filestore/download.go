@@ -21,7 +21,7 @@ func (s *Store) Run(ctx context.Context) {
 	defer wg.Wait()
 	var seen <-chan struct{}
 	var next hotline.Time
-	for sleep.Second(ctx) {
+	for sleep.SleepToSecond(ctx) {
 		if grown := s.Ledger.Grown(); grown != seen || s.Now() >= next {
 			seen, next = grown, s.startDownloads(ctx, &wg)
 		}

@@ -33,7 +33,7 @@ type Config struct {
 	Ledger *store.Store
 	Group  *group.Group
 	Keys   *keyring.Keyring
-	Roster *roster.Tracker
+	Roster *roster.RosterTracker
 	Line   *link.Line
 	Log    *slog.Logger
 	Now    func() hotline.Time
@@ -195,7 +195,7 @@ func (s *Store) TotalBytes() float64 {
 func (s *Store) Scrub(ctx context.Context, rate int64) {
 	list, err := s.folder.List()
 	for _, f := range list {
-		if !sleep.For(ctx, time.Duration(float64(f.Size)/float64(rate)*float64(time.Second))) {
+		if !sleep.Sleep(ctx, time.Duration(float64(f.Size)/float64(rate)*float64(time.Second))) {
 			return
 		}
 		err = errors.Join(err, s.folder.Verify(f.Name))

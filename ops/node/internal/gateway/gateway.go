@@ -133,7 +133,7 @@ func (g *Gateway) Run(ctx context.Context) {
 	defer g.parser.wait()
 	for ctx.Err() == nil {
 		if more := g.Poll(ctx); !more {
-			sleep.For(ctx, pollInterval)
+			sleep.Sleep(ctx, pollInterval)
 		}
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/enclosed"
 	"example.org/hotline/ops/node/internal/confine"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // Parser is the name of Parse for confine.Serve.
@@ -132,7 +132,7 @@ func (p *fileParser) read(ctx context.Context, path string, a *fileImport) enclo
 }
 
 func parseIn(ctx context.Context, child *confine.Child, path string) (_ enclosed.Content, crash error) {
-	file, err := ceremony.ReadFile(path, enclosed.MaxFile)
+	file, err := chain.ReadFile(path, enclosed.MaxFile)
 	if err != nil {
 		return faulty(err), nil
 	}

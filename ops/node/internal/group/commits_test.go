@@ -27,7 +27,7 @@ func TestLeaderThatCommitsNothingIsStuck(t *testing.T) {
 		"without a quorum": {replica.Stats{Applied: 7, Last: 8}, 0, false, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var m pulse.Monitor
+			var m pulse.PulseMonitor
 			go m.Run(t.Context())
 			go WatchCommits(t.Context(), &m, func() replica.Stats {
 				c.stats.Applied += c.pace

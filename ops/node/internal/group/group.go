@@ -210,7 +210,7 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 		if err == nil {
 			return RefusalFromResult(r)
 		}
-		if !IsTransient(err) || !sleep.For(ctx, RetryPause) {
+		if !IsTransient(err) || !sleep.Sleep(ctx, RetryPause) {
 			return err
 		}
 	}

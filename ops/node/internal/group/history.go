@@ -58,7 +58,7 @@ func (g *Group) FetchHistory(ctx context.Context) error {
 			return g.store.BuildIndex(ctx)
 		}
 		if entries := g.fetchEntries(ctx, &EntryRange{from, to}); entries == nil {
-			sleep.For(ctx, RetryPause)
+			sleep.Sleep(ctx, RetryPause)
 		} else if err := g.store.Fill(from, entries); err != nil {
 			return err
 		}

@@ -4,7 +4,7 @@
 // A head is the size and root hash of a log at some moment. Each tender and receipt that we sign
 // gives a peer a signed head of our log. Whenever two parties connect, each shows the newest head
 // that it holds of the other's log, in a message called hello (SPEC §7.5). If our log does not
-// extend that head, this node lacks entries that our party has signed. [Guard.MaySign] then forbids
+// extend that head, this node lacks entries that our party has signed. [Heads.MaySign] then forbids
 // it to sign or write anything, also after a restart (saved.go).
 //
 // A node that has just gone back in time has not heard its peers yet. So a [Hold] delays its
@@ -39,10 +39,10 @@ import (
 	"example.org/hotline/ops/party/recovery"
 )
 
-// Guard collects the heads of our log that peers have proven, and decides whether the node may
+// Heads collects the heads of our log that peers have proven, and decides whether the node may
 // sign. Set the fields from Docs to Count, and then call LoadRecoveryState.
-type Guard struct {
-	Docs  *documents.View
+type Heads struct {
+	Docs  *documents.Documents
 	Store *store.Store
 	Group *group.Group
 	Log   *slog.Logger
@@ -78,7 +78,7 @@ type Guard struct {
 
 // LoadRecoveryState reads from the data directory whether the node was restored or is recovering,
 // and which heads its log has lacked.
-func (g *Guard) LoadRecoveryState(dataDir string) error {
+func (g *Heads) LoadRecoveryState(dataDir string) error {
 	g.data, g.markPath, g.nonce = dataDir, filepath.Join(dataDir, recovery.RestoredFile), [16]byte(group.Random(16))
 	g.newest, g.answered = map[hotline.Party][]*provenHead{}, map[hotline.Party]bool{}
 	g.headless = map[hotline.Party]bool{}
@@ -115,7 +115,7 @@ func (h *provenHead) compare(other *provenHead) int {
 }
 
 // prove finds the log key of ours that has signed a head.
-func (g *Guard) prove(h *recovery.Head) (*provenHead, error) {
+func (g *Heads) prove(h *recovery.Head) (*provenHead, error) {
 	own, convention, logKeys := g.Docs.Party, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys()
 	for _, key := range logKeys {
 		if h.Verify(own, convention, []keys.Public{key}) == nil {
@@ -131,7 +131,7 @@ const maxUnmatched = 3
 // keep remembers a head. Of each peer and key, the newest head stays, and so do the oldest that our
 // log is not known to extend: the newest may be of our fork. The heads of one key hide none of
 // another. The caller holds g.mu.
-func (g *Guard) keep(from hotline.Party, h *provenHead) {
+func (g *Heads) keep(from hotline.Party, h *provenHead) {
 	list, sameKey := []*provenHead{}, []*provenHead{h}
 	for _, old := range g.newest[from] {
 		switch {
@@ -152,7 +152,7 @@ func (g *Guard) keep(from hotline.Party, h *provenHead) {
 
 // MaySign returns nil if this node may sign and write. While the log is replaying after a start,
 // the error has CodeBusy and the caller should retry.
-func (g *Guard) MaySign() error {
+func (g *Heads) MaySign() error {
 	if g.Recovery.InProgress() {
 		return hotline.Refuse(hotline.CodeBehind, "%s", g.Recovery.DescribeProgress())
 	}
@@ -180,7 +180,7 @@ func (g *Guard) MaySign() error {
 // Behind returns an error with CodeBehind if a peer has proven entries that this node's log lacks.
 // A node that only waits for its peers, or is recovering, is not behind. Otherwise a peer could
 // turn our desks away by staying silent.
-func (g *Guard) Behind() error {
+func (g *Heads) Behind() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if err := g.checkLogExtendsHeads(); hotline.CodeOf(err) == hotline.CodeBehind {
@@ -191,7 +191,7 @@ func (g *Guard) Behind() error {
 
 // IsUnconfirmed reports whether this node's log comes from a backup or a recovery, and has not been
 // fit for signing since.
-func (g *Guard) IsUnconfirmed() bool {
+func (g *Heads) IsUnconfirmed() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.waiting || g.Recovery.InProgress()
@@ -216,7 +216,7 @@ func waitingForPeersError(silent, nodeless, headless, forged []hotline.Party) er
 
 // checkLogExtendsHeads returns an error if this node's log does not extend a proven head. The
 // caller holds g.mu.
-func (g *Guard) checkLogExtendsHeads() error {
+func (g *Heads) checkLogExtendsHeads() error {
 	// One view gives all three: a replay must not pair an early size with a later directory.
 	var generation, size uint64
 	var inForce *hotline.SignedDirectory
@@ -251,7 +251,7 @@ func (g *Guard) checkLogExtendsHeads() error {
 }
 
 // compare returns an error unless our log, of the given generation and size, extends a peer's head.
-func (g *Guard) compare(p hotline.Party, h *provenHead, generation, size uint64) error {
+func (g *Heads) compare(p hotline.Party, h *provenHead, generation, size uint64) error {
 	switch {
 	case generation < h.Generation || size < h.Size:
 		return hotline.Refuse(hotline.CodeBehind,
@@ -270,7 +270,7 @@ func (g *Guard) compare(p hotline.Party, h *provenHead, generation, size uint64)
 
 // largest returns the largest head that a peer has shown, or nil. Its key may be retired: the peer
 // refuses a generation that cuts that head off all the same. The caller holds g.mu.
-func (g *Guard) largest(p hotline.Party) (largest *provenHead) {
+func (g *Heads) largest(p hotline.Party) (largest *provenHead) {
 	for _, h := range g.newest[p] {
 		if largest == nil || largest.compare(h) < 0 {
 			largest = h
@@ -281,7 +281,7 @@ func (g *Guard) largest(p hotline.Party) (largest *provenHead) {
 
 // unansweredPeers lists the parties of the convention that have not said which head they hold. The
 // caller holds g.mu.
-func (g *Guard) unansweredPeers() (list []hotline.Party) {
+func (g *Heads) unansweredPeers() (list []hotline.Party) {
 	conventions := g.Docs.Conventions()
 	for _, m := range conventions[len(conventions)-1].Parties {
 		if m.Party != g.Docs.Party && (!g.answered[m.Party] || g.showsForgery(m.Party)) {
@@ -293,7 +293,7 @@ func (g *Guard) unansweredPeers() (list []hotline.Party) {
 
 // resumeSigningIfReady lets a restored node sign when each party of the convention has said which
 // head it holds, and this node's log extends all of them.
-func (g *Guard) resumeSigningIfReady() {
+func (g *Heads) resumeSigningIfReady() {
 	if g.Store.Complete() != nil || g.Recovery.InProgress() {
 		return
 	}
@@ -317,7 +317,7 @@ const logDelay = 5 * time.Second
 
 // LogMaySignChanges logs when a node with a complete log has been unable to sign for a while, and
 // when it can sign again. Call it regularly.
-func (g *Guard) LogMaySignChanges() {
+func (g *Heads) LogMaySignChanges() {
 	err := g.MaySign()
 	catchingUp := g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy
 	g.mu.Lock()
@@ -347,7 +347,7 @@ func (g *Guard) LogMaySignChanges() {
 // CheckPreviousGenerationHeads returns an error if a peer holds a head of our log's previous
 // generation beyond the point at which our directory closed that generation. Such a peer refuses
 // the directory, and so every statement of the current generation.
-func (g *Guard) CheckPreviousGenerationHeads() error {
+func (g *Heads) CheckPreviousGenerationHeads() error {
 	d := g.Docs.OwnDirectoryInLedger()
 	g.mu.Lock()
 	defer g.mu.Unlock()

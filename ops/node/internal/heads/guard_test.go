@@ -79,7 +79,7 @@ func TestNodeSignsOnlyOnTheHistoryThatPeersHold(t *testing.T) {
 		"a longer log":       {recovery.Head{Generation: 1, Size: 2, Root: ours[:]}, false},
 		"a later generation": {recovery.Head{Generation: 2, Size: 1, Root: ours[:]}, false},
 	} {
-		g := &Guard{Store: s, Current: func() bool { return true },
+		g := &Heads{Store: s, Current: func() bool { return true },
 			newest: map[hotline.Party][]*provenHead{"XB": {{Head: fitting}}, "XC": {{Head: c.head}}}}
 		for range 2 { // the guard remembers which heads fit
 			if err := g.MaySign(); c.maySign != (err == nil) || err != nil && hotline.CodeOf(err) != hotline.CodeBehind {
@@ -94,7 +94,7 @@ func TestNodeSignsOnlyOnTheHistoryThatPeersHold(t *testing.T) {
 func TestFetchingHistoryIsNoLossOfEntries(t *testing.T) {
 	s, _ := storeFromSnapshot(t)
 	for size, want := range map[uint64]hotline.Code{1: hotline.CodeBusy, 2: hotline.CodeBehind} {
-		g := &Guard{Store: s, Current: func() bool { return true },
+		g := &Heads{Store: s, Current: func() bool { return true },
 			newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: size}}}}}
 		if err := g.MaySign(); hotline.CodeOf(err) != want {
 			t.Errorf("with a peer's head of %d entries: %v, want %s", size, err, want)
@@ -106,7 +106,7 @@ func TestFetchingHistoryIsNoLossOfEntries(t *testing.T) {
 func TestBusyNodeIsNotSaidToSignAgain(t *testing.T) {
 	s, _ := storeFromSnapshot(t)
 	var log strings.Builder
-	g := &Guard{Store: s, Log: slog.New(slog.NewTextHandler(&log, nil)), Current: func() bool { return false }, logged: true,
+	g := &Heads{Store: s, Log: slog.New(slog.NewTextHandler(&log, nil)), Current: func() bool { return false }, logged: true,
 		newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: 2}}}}}
 	g.LogMaySignChanges()
 	if log.Len() > 0 {
@@ -116,7 +116,7 @@ func TestBusyNodeIsNotSaidToSignAgain(t *testing.T) {
 
 // Promise: a recovery remembers that a party named no head, until that party answers otherwise.
 func TestRecoveryRemembersWhoNamedNoHead(t *testing.T) {
-	g := &Guard{answered: map[hotline.Party]bool{"XC": true, "XD": true}, headless: map[hotline.Party]bool{"XD": true}}
+	g := &Heads{answered: map[hotline.Party]bool{"XC": true, "XD": true}, headless: map[hotline.Party]bool{"XD": true}}
 	r := &recovery.Record{Heads: map[hotline.Party]*recovery.Head{}, NoHead: []hotline.Party{"XB", "XC", "XD"}}
 	g.CopyPeerHeadsTo(r)
 	if want := []hotline.Party{"XB", "XD"}; !slices.Equal(r.NoHead, want) {
@@ -125,9 +125,9 @@ func TestRecoveryRemembersWhoNamedNoHead(t *testing.T) {
 }
 
 // documentsOfTwo returns the documents of XA's node, in a convention with XB.
-func documentsOfTwo(s *store.Store) *documents.View {
+func documentsOfTwo(s *store.Store) *documents.Documents {
 	convention := hotlinetest.Convention(hotlinetest.Terms("crisis"), hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1"))
-	return &documents.View{Party: "XA", Store: s, Folder: &ceremony.Documents{Conventions: []*hotline.SignedConvention{convention}}}
+	return &documents.Documents{Party: "XA", Store: s, Folder: &ceremony.Documents{Conventions: []*hotline.SignedConvention{convention}}}
 }
 
 // Promise: a forged head is no answer to a restored node, because it may hide the true one. Waiting
@@ -138,7 +138,7 @@ func TestForgedHeadIsNoAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, forged := range []bool{false, true} {
-		g := &Guard{Store: s, Docs: documentsOfTwo(s), Current: func() bool { return true }, waiting: true}
+		g := &Heads{Store: s, Docs: documentsOfTwo(s), Current: func() bool { return true }, waiting: true}
 		if forged {
 			g.answered = map[hotline.Party]bool{"XB": true}
 			g.newest = map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: 9}, excused: true}}}
@@ -153,7 +153,7 @@ func TestForgedHeadIsNoAnswer(t *testing.T) {
 // Promise: once a node has a log, that log says which network it belongs to, not its folder.
 func TestHelloIsJudgedByTheLog(t *testing.T) {
 	s, _ := storeFromSnapshot(t)
-	g := &Guard{Store: s, Docs: documentsOfTwo(s), Now: func() hotline.Time { return 1 }}
+	g := &Heads{Store: s, Docs: documentsOfTwo(s), Now: func() hotline.Time { return 1 }}
 	hello := &link.Hello{Convention: g.Docs.Folder.Conventions[0].ID}
 	if answer := g.AnswerHello("XB", hello); answer.Code != hotline.CodeConvention {
 		t.Errorf("the convention of the folder: %+v", answer)
@@ -164,7 +164,7 @@ func TestHelloIsJudgedByTheLog(t *testing.T) {
 // head. It raises no alarm of lost entries.
 func TestReplayingIsNoLossOfEntries(t *testing.T) {
 	s, _ := storeFromSnapshot(t)
-	g := &Guard{Store: s, Current: func() bool { return false },
+	g := &Heads{Store: s, Current: func() bool { return false },
 		newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: 2}}}}}
 	if err := g.MaySign(); hotline.CodeOf(err) != hotline.CodeBusy {
 		t.Errorf("%v, want %s", err, hotline.CodeBusy)
@@ -179,7 +179,7 @@ func TestUnreadableMarkOfARestoreIsAnError(t *testing.T) {
 	if err := os.Symlink(mark, mark); err != nil { // unlike a file mode, a loop also stops root
 		t.Skip(err)
 	}
-	if new(Guard).LoadRecoveryState(dir) == nil {
+	if new(Heads).LoadRecoveryState(dir) == nil {
 		t.Error("the node starts as if it had not been restored")
 	}
 }

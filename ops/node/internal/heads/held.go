@@ -10,15 +10,15 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
 )
 
 // TakeHeld takes a party's answer from a file, for a program that names no heads in its hellos
 // (SPEC §9.4). path is a full export of that party's log, or a checkpoint of ours that it has
 // cosigned. As in a hello, only our own signature counts.
-func (g *Guard) TakeHeld(from hotline.Party, path string) error {
+func (g *Heads) TakeHeld(from hotline.Party, path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (g *Guard) TakeHeld(from hotline.Party, path string) error {
 
 // readCheckpoint reads a checkpoint of a party's log, and verifies no signature.
 func readCheckpoint(path string, of hotline.Party) (*recovery.Head, error) {
-	note, err := ceremony.ReadFile(path, tlog.MaxCheckpoint)
+	note, err := chain.ReadFile(path, tlog.MaxCheckpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func readCheckpoint(path string, of hotline.Party) (*recovery.Head, error) {
 
 // newestHeadInExport returns the largest tree of our tenders and receipts in a party's export, or
 // nil if it has none.
-func (g *Guard) newestHeadInExport(of hotline.Party, dir string) (newest *recovery.Head, _ error) {
+func (g *Heads) newestHeadInExport(of hotline.Party, dir string) (newest *recovery.Head, _ error) {
 	theirs, err := readCheckpoint(filepath.Join(dir, "checkpoint"), of)
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (g *Guard) newestHeadInExport(of hotline.Party, dir string) (newest *recove
 }
 
 // headInEntry returns the head of our log that an entry of another party's log holds, or nil.
-func (g *Guard) headInEntry(archive *tlog.Archive, raw []byte) (*recovery.Head, error) {
+func (g *Heads) headInEntry(archive *tlog.Archive, raw []byte) (*recovery.Head, error) {
 	entry, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
 		return nil, err

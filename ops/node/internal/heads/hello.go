@@ -15,7 +15,7 @@ import (
 
 // AnswerHello answers a peer's greeting. It refuses a peer with another convention, since the peer
 // belongs to another network.
-func (g *Guard) AnswerHello(from hotline.Party, received *link.Hello) *link.Answer {
+func (g *Heads) AnswerHello(from hotline.Party, received *link.Hello) *link.Answer {
 	if received.Convention != g.conventionID() {
 		return &link.Answer{Code: hotline.CodeConvention, Text: "the peer has another convention"}
 	}
@@ -26,14 +26,14 @@ func (g *Guard) AnswerHello(from hotline.Party, received *link.Hello) *link.Answ
 }
 
 // conventionID returns the id of our convention, from the documents folder while the log is empty.
-func (g *Guard) conventionID() (id hotline.ID) {
+func (g *Heads) conventionID() (id hotline.ID) {
 	g.Store.View(func(s *ledger.State) { id = s.ConventionID() })
 	return cmp.Or(id, g.Docs.Folder.Conventions[0].ID)
 }
 
 // NewHello returns this node's hello for a new connection. Until the ledger holds documents, the
 // hello names those of the documents folder.
-func (g *Guard) NewHello(ctx context.Context, to hotline.Party) *link.Hello {
+func (g *Heads) NewHello(ctx context.Context, to hotline.Party) *link.Hello {
 	h := &link.Hello{Nonce: g.nonce, Convention: g.conventionID(), Directory: g.Docs.OwnDirectory().Number,
 		ConventionVersion: uint64(cmp.Or(len(g.Docs.ConventionsInLedger()), len(g.Docs.Folder.Conventions)))}
 	complete := g.Group.AwaitLog(ctx)
@@ -44,7 +44,7 @@ func (g *Guard) NewHello(ctx context.Context, to hotline.Party) *link.Hello {
 
 // recordOwnHeadFromHello remembers the head of our log in a peer's hello. It ignores a head without
 // a valid proof, or any peer could stop us from signing.
-func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
+func (g *Heads) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 	var head *provenHead
 	if hello.Head != nil && (hello.Proof != nil || len(hello.Checkpoint) > 0) {
 		h, err := g.verifyHello(hello)
@@ -70,7 +70,7 @@ func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 	g.resumeSigningIfReady()
 }
 
-func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
+func (g *Heads) verifyHello(hello *link.Hello) (*provenHead, error) {
 	party, generation, ok := hotline.SplitOrigin(hello.Head.Origin)
 	if !ok || party != g.Docs.Party {
 		return nil, hotline.Refuse(hotline.CodeReceipt, "the head is of another party's log")
@@ -92,7 +92,7 @@ type peerHeads struct {
 	convention hotline.ID
 }
 
-func (g *Guard) headsOf(peer hotline.Party) *peerHeads {
+func (g *Heads) headsOf(peer hotline.Party) *peerHeads {
 	x := &peerHeads{peer: peer}
 	g.Store.View(func(s *ledger.State) {
 		if p := s.Pair(peer); p != nil {
@@ -105,7 +105,7 @@ func (g *Guard) headsOf(peer hotline.Party) *peerHeads {
 
 // addPeerHeadToHello adds to a hello the newest head of the peer's log that this node can prove. It
 // returns false if there may be a newer head that this node cannot prove.
-func (g *Guard) addPeerHeadToHello(peer hotline.Party, h *link.Hello) (isNewest bool) {
+func (g *Heads) addPeerHeadToHello(peer hotline.Party, h *link.Hello) (isNewest bool) {
 	x := g.headsOf(peer)
 	if g.Store.Complete() != nil {
 		return false
@@ -121,7 +121,7 @@ func (g *Guard) addPeerHeadToHello(peer hotline.Party, h *link.Hello) (isNewest 
 // WithOlderHead returns a hello with the other of the two heads that we hold of a peer's log, or
 // nil if there is none to add. Show it to a peer with two histories: the newest head may be of the
 // one that the peer has now, and then only the older one proves the fork to it.
-func (g *Guard) WithOlderHead(peer hotline.Party, newest link.Hello) *link.Hello {
+func (g *Heads) WithOlderHead(peer hotline.Party, newest link.Hello) *link.Hello {
 	x := g.headsOf(peer)
 	if newest.Head == nil || x.logged.Generation != x.cosigned.Generation {
 		return nil
@@ -153,7 +153,7 @@ func (x *peerHeads) addCosignedHead(h *link.Hello) bool {
 
 // addLoggedHead adds the head of the peer's tender or receipt, and reports whether it can be
 // proven.
-func (g *Guard) addLoggedHead(x *peerHeads, h *link.Hello) bool {
+func (g *Heads) addLoggedHead(x *peerHeads, h *link.Hello) bool {
 	raw, leaf, err := g.readPeerTenderOrReceipt(x.logged.Entry)
 	if err != nil {
 		g.Log.Warn("the newest head of a peer cannot be proven", "peer", x.peer, "entry", x.logged.Entry, "why", err)
@@ -201,7 +201,7 @@ func verifyHead(signedHead []byte, leaf tlog.Hash, convention hotline.ID,
 
 // readPeerTenderOrReceipt reads a peer's tender or receipt from an entry of our log, and rebuilds
 // the leaf of the peer's log that it proves.
-func (g *Guard) readPeerTenderOrReceipt(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
+func (g *Heads) readPeerTenderOrReceipt(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
 	_, content, err := logscan.ReadEntry(g.Store, entry)
 	if err != nil {
 		return nil, leaf, err
@@ -222,7 +222,7 @@ func (g *Guard) readPeerTenderOrReceipt(entry uint64) (raw []byte, leaf tlog.Has
 }
 
 // leafFromReceipt rebuilds the leaf that a peer's receipt proves.
-func (g *Guard) leafFromReceipt(c *hotline.Receipted) (leaf tlog.Hash, err error) {
+func (g *Heads) leafFromReceipt(c *hotline.Receipted) (leaf tlog.Hash, err error) {
 	rc, err := hotline.ParseReceipt(c.Receipt)
 	if err != nil {
 		return leaf, err

@@ -17,8 +17,8 @@ import (
 )
 
 // startGuard returns the guard of a node that has just started with this data directory.
-func startGuard(t *testing.T, n *nodetest.Node, dataDir string) *Guard {
-	g := &Guard{Store: n.Store, Docs: n.Docs, Log: nodetest.Log, Now: nodetest.Now,
+func startGuard(t *testing.T, n *nodetest.Node, dataDir string) *Heads {
+	g := &Heads{Store: n.Store, Docs: n.Docs, Log: nodetest.Log, Now: nodetest.Now,
 		Current: func() bool { return true }, Count: func(string, hotline.Party) {}}
 	nodetest.Must(t, g.LoadRecoveryState(dataDir))
 	return g
@@ -33,7 +33,7 @@ func helloWithLongerHead(t *testing.T, w *nodetest.World, signer keys.Signer) *l
 		Head: &hotline.PeerHead{Origin: c.Origin, Size: c.Size, Root: c.Root}}
 }
 
-func expectMaySign(t *testing.T, when string, g *Guard, want hotline.Code) {
+func expectMaySign(t *testing.T, when string, g *Heads, want hotline.Code) {
 	t.Helper()
 	if err := g.MaySign(); hotline.CodeOf(err) != want {
 		t.Errorf("%s: %v, want %q", when, err, want)

@@ -13,7 +13,7 @@ import (
 )
 
 // CopyPeerHeadsTo adds the peers' answers to a recovery record.
-func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
+func (g *Heads) CopyPeerHeadsTo(r *recovery.Record) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var shown []*recovery.Head
@@ -48,7 +48,7 @@ func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 
 // showTwoHistories reports whether a head of the lost generation contradicts the restored log, or
 // another of these heads. Beyond the end of that log, only heads of equal size can be compared.
-func (g *Guard) showTwoHistories(r *recovery.Record, shown []*recovery.Head) bool {
+func (g *Heads) showTwoHistories(r *recovery.Record, shown []*recovery.Head) bool {
 	roots := map[uint64][]byte{} // by size
 	for _, h := range shown {
 		if h.Generation != r.Generation || h == r.Backup {
@@ -69,7 +69,7 @@ func (g *Guard) showTwoHistories(r *recovery.Record, shown []*recovery.Head) boo
 
 // NamesNoHead reports whether a party has said hello, but only with field 9 and without a head. So
 // does a node that is starting, and for good a program that keeps no heads (SPEC §9.4).
-func (g *Guard) NamesNoHead(p hotline.Party) bool {
+func (g *Heads) NamesNoHead(p hotline.Party) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.headless[p]
@@ -77,7 +77,7 @@ func (g *Guard) NamesNoHead(p hotline.Party) bool {
 
 // CheckLostLaddersReplaced returns an error if an escalation ladder was lost with the log and no
 // authority has set it again.
-func (g *Guard) CheckLostLaddersReplaced() error {
+func (g *Heads) CheckLostLaddersReplaced() error {
 	r := g.Recovery
 	if r == nil || r.InProgress() {
 		return nil

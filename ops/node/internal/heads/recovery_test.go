@@ -18,7 +18,7 @@ import (
 // Promise: a node that recovers from a lost log signs nothing until the new generation is open.
 func TestNothingIsSignedDuringARecovery(t *testing.T) {
 	s, _ := storeFromSnapshot(t)
-	g := &Guard{Store: s, Recovery: &recovery.Record{Party: "XA", Generation: 1}}
+	g := &Heads{Store: s, Recovery: &recovery.Record{Party: "XA", Generation: 1}}
 	expectMaySign(t, "during the recovery", g, hotline.CodeBehind)
 	g.Recovery.Opened = 2
 	expectMaySign(t, "after the recovery", g, "")
@@ -46,7 +46,7 @@ func TestLostLadderIsReportedUntilItIsReplaced(t *testing.T) {
 			}
 			for name, c := range cases {
 				record := &recovery.Record{Opened: 2, Backup: c.backup, Ladders: c.ladders}
-				g := &Guard{Store: n.Store, data: dir, Recovery: record}
+				g := &Heads{Store: n.Store, data: dir, Recovery: record}
 				warns := c.lost && !replaced
 				if err := g.CheckLostLaddersReplaced(); (err != nil) != warns {
 					t.Errorf("%s, replaced %t: %v", name, replaced, err)
@@ -86,10 +86,10 @@ func secondGeneration(t *testing.T, closed *hotline.ClosedLog) *store.Store {
 // That peer refuses every statement of the new log.
 func TestHeadBeyondAClosedLogIsReported(t *testing.T) {
 	closed := &hotline.ClosedLog{Size: 5, Root: [32]byte{1}}
-	docs := &documents.View{Party: "XA", Store: secondGeneration(t, closed)}
+	docs := &documents.Documents{Party: "XA", Store: secondGeneration(t, closed)}
 	for size, warns := range map[uint64]bool{4: false, 5: false, 6: true} {
 		head := recovery.Head{Generation: 1, Size: size, Root: closed.Root[:]}
-		g := &Guard{Docs: docs, newest: map[hotline.Party][]*provenHead{"XB": {{Head: head}}}}
+		g := &Heads{Docs: docs, newest: map[hotline.Party][]*provenHead{"XB": {{Head: head}}}}
 		if err := g.CheckPreviousGenerationHeads(); (err != nil) != warns {
 			t.Errorf("a head of %d entries: %v", size, err)
 		}

@@ -25,7 +25,7 @@ const fromFolderFile = "key-from-folder"
 
 // isRetired reports whether the directory in force in our log, which may be nil, has replaced one
 // of our log keys. The caller holds g.mu.
-func (g *Guard) isRetired(key keys.Public, inForce *hotline.SignedDirectory) bool {
+func (g *Heads) isRetired(key keys.Public, inForce *hotline.SignedDirectory) bool {
 	if inForce == nil || inForce.Log == key || g.keyFromFolder {
 		return false
 	}
@@ -35,7 +35,7 @@ func (g *Guard) isRetired(key keys.Public, inForce *hotline.SignedDirectory) boo
 
 // NoteFolderDocument must be called before the leader commits a document from the folder. If that
 // replaces our log key, no head is excused until every peer has answered.
-func (g *Guard) NoteFolderDocument(raw []byte) error {
+func (g *Heads) NoteFolderDocument(raw []byte) error {
 	inForce := g.Docs.OwnDirectoryInLedger()
 	rotates := func(d *hotline.SignedDirectory) bool { return bytes.Equal(d.Raw, raw) && d.Log != inForce.Log }
 	if inForce == nil || !slices.ContainsFunc(g.Docs.Folder.Of(g.Docs.Party), rotates) {
@@ -48,7 +48,7 @@ func (g *Guard) NoteFolderDocument(raw []byte) error {
 }
 
 // confirmKeyFromFolder removes the mark once our log extends the head of each peer with nodes.
-func (g *Guard) confirmKeyFromFolder() {
+func (g *Heads) confirmKeyFromFolder() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if !g.keyFromFolder || g.checkLogExtendsHeads() != nil {
@@ -67,12 +67,12 @@ func (g *Guard) confirmKeyFromFolder() {
 
 // showsForgery reports whether a peer has shown an excused head. That may hide the true one, so it
 // is no answer. The caller holds g.mu.
-func (g *Guard) showsForgery(p hotline.Party) bool {
+func (g *Heads) showsForgery(p hotline.Party) bool {
 	return slices.ContainsFunc(g.newest[p], func(h *provenHead) bool { return h.excused })
 }
 
 // RetiredKeyAlarms returns a text for each peer that has shown an excused head.
-func (g *Guard) RetiredKeyAlarms() (texts []string) {
+func (g *Heads) RetiredKeyAlarms() (texts []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {

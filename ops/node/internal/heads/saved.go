@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/party/recovery"
 )
 
@@ -34,12 +34,12 @@ type savedHead struct {
 	Head *recovery.Head `json:"head"`
 }
 
-func (g *Guard) savedPath() string { return filepath.Join(g.data, savedFile) }
+func (g *Heads) savedPath() string { return filepath.Join(g.data, savedFile) }
 
 // loadSaved takes the heads of savedFile as if their peers had shown them again. It verifies each,
 // so a damaged file proves nothing.
-func (g *Guard) loadSaved() error {
-	raw, err := ceremony.ReadFile(g.savedPath(), maxSavedFile)
+func (g *Heads) loadSaved() error {
+	raw, err := chain.ReadFile(g.savedPath(), maxSavedFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (g *Guard) loadSaved() error {
 
 // SaveUnmatched writes the heads that our log does not extend to the data directory, and removes
 // the file once there are none. Call it regularly.
-func (g *Guard) SaveUnmatched() {
+func (g *Heads) SaveUnmatched() {
 	g.saveMu.Lock()
 	defer g.saveMu.Unlock()
 	g.save()
@@ -81,7 +81,7 @@ func (g *Guard) SaveUnmatched() {
 
 // saveFirstUnmatched is SaveUnmatched, unless a head is saved already. One is enough to stop a
 // restarted node, and a replaying node must not write the file once for each of its peers.
-func (g *Guard) saveFirstUnmatched() {
+func (g *Heads) saveFirstUnmatched() {
 	g.saveMu.Lock()
 	defer g.saveMu.Unlock()
 	if len(g.saved) == 0 {
@@ -90,7 +90,7 @@ func (g *Guard) saveFirstUnmatched() {
 }
 
 // save brings savedFile up to date. The caller holds g.saveMu.
-func (g *Guard) save() {
+func (g *Heads) save() {
 	if g.Recovery.InProgress() { // its record holds the heads
 		return
 	}
@@ -108,7 +108,7 @@ func (g *Guard) save() {
 	g.saveFailed = err != nil
 }
 
-func (g *Guard) writeSaved(list []savedHead) error {
+func (g *Heads) writeSaved(list []savedHead) error {
 	if len(list) == 0 {
 		if err := os.Remove(g.savedPath()); !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -124,7 +124,7 @@ func (g *Guard) writeSaved(list []savedHead) error {
 
 // unmatchedHeads returns the heads that our log is not known to extend. isKnown is false while a
 // damaged file may have held further ones.
-func (g *Guard) unmatchedHeads() (list []savedHead, isKnown bool) {
+func (g *Heads) unmatchedHeads() (list []savedHead, isKnown bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.checkDamage() != nil {
@@ -145,7 +145,7 @@ func (g *Guard) unmatchedHeads() (list []savedHead, isKnown bool) {
 
 // checkDamage returns an error while savedFile is damaged and a peer with nodes has not answered.
 // The peers hold what the file held. The caller holds g.mu.
-func (g *Guard) checkDamage() error {
+func (g *Heads) checkDamage() error {
 	if g.damaged == nil {
 		return nil
 	}

@@ -4,14 +4,14 @@ import (
 	"encoding/json"
 	"path/filepath"
 
-	"example.org/hotline/ops/party/ceremony"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/party/recovery"
 )
 
 // SavedIn returns the heads that peers had shown to the node of a data directory, and that its log
 // does not extend. It verifies none. A damaged file gives none, as the peers hold what it held.
 func SavedIn(dataDir string) (list []*recovery.Head) {
-	raw, err := ceremony.ReadFile(filepath.Join(dataDir, savedFile), maxSavedFile)
+	raw, err := chain.ReadFile(filepath.Join(dataDir, savedFile), maxSavedFile)
 	var file savedHeads
 	if err != nil || json.Unmarshal(raw, &file) != nil {
 		return nil

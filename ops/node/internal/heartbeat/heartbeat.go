@@ -27,22 +27,22 @@ const (
 	failuresForAlarm = 3
 )
 
-// Sender sends the heartbeat while its node leads.
-type Sender struct {
+// Heartbeat sends the heartbeat while its node leads.
+type Heartbeat struct {
 	Send  func(context.Context) error // nil if no heartbeat is configured
 	Every time.Duration
 	// Barrier returns nil once a quorum has stored an empty Raft entry, which the ledger never
 	// sees.
 	Barrier func(context.Context) error
 	CanWake func() bool  // whether a page of any voter would wake an officer
-	Stuck   func() error // see pulse.Monitor
+	Stuck   func() error // see pulse.PulseMonitor
 	Log     *slog.Logger
 
 	alarm atomic.Pointer[string]
 }
 
 // Run sends heartbeats until ctx ends. Call it for each term as leader.
-func (s *Sender) Run(ctx context.Context) {
+func (s *Heartbeat) Run(ctx context.Context) {
 	if s.Send == nil {
 		return
 	}
@@ -66,11 +66,11 @@ func (s *Sender) Run(ctx context.Context) {
 				s.Log.Error("no heartbeat is sent", "why", err)
 			}
 		}
-		sleep.For(ctx, pause)
+		sleep.Sleep(ctx, pause)
 	}
 }
 
-func (s *Sender) beat(ctx context.Context) error {
+func (s *Heartbeat) beat(ctx context.Context) error {
 	if err := s.Stuck(); err != nil {
 		return err
 	}
@@ -86,7 +86,7 @@ func (s *Sender) beat(ctx context.Context) error {
 }
 
 // Alarm says why heartbeats are not sent, or returns "".
-func (s *Sender) Alarm() string {
+func (s *Heartbeat) Alarm() string {
 	if text := s.alarm.Load(); text != nil {
 		return *text
 	}

@@ -15,7 +15,7 @@ import (
 // alarm ends with its term.
 func TestNoHeartbeatWhileWritesHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &Sender{Every: time.Minute, Log: slog.New(slog.DiscardHandler),
+		s := &Heartbeat{Every: time.Minute, Log: slog.New(slog.DiscardHandler),
 			CanWake: func() bool { return true },
 			Stuck:   func() error { return nil },
 			Barrier: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },

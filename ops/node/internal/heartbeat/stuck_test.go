@@ -10,7 +10,7 @@ import (
 func TestStuckNodeSendsNoHeartbeat(t *testing.T) {
 	for _, stuck := range []error{nil, errors.New("deadlines stand still")} {
 		sent := false
-		s := &Sender{Stuck: func() error { return stuck }, CanWake: func() bool { return true },
+		s := &Heartbeat{Stuck: func() error { return stuck }, CanWake: func() bool { return true },
 			Barrier: func(context.Context) error { return nil },
 			Send: func(context.Context) error {
 				sent = true

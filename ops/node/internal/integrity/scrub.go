@@ -21,14 +21,14 @@ type Scrubber struct {
 	Now   func() hotline.Time
 	Fatal func(error)
 	// pace of the integrity scan; nil means one pass a day
-	Pace *Pace
+	Pace *ScrubPace
 	// when the last pass ended, in Unix milliseconds
 	LastPass   *store.Number
 	ScrubFiles func(ctx context.Context, rate int64) // checks the attached files after each pass
 }
 
-// Pace sets how often and how fast the Scrubber reads the log.
-type Pace struct {
+// ScrubPace sets how often and how fast the Scrubber reads the log.
+type ScrubPace struct {
 	After time.Duration // delay from startup to the first pass
 	Every time.Duration // pause between two passes
 	Rate  int64         // read limit, in bytes per second
@@ -36,7 +36,7 @@ type Pace struct {
 
 // defaultPace makes one pass a day. At this rate, a pass over more than 340 GiB takes longer than a
 // day, and the next one follows at once.
-var defaultPace = Pace{After: time.Minute, Every: 24 * time.Hour, Rate: 4 << 20}
+var defaultPace = ScrubPace{After: time.Minute, Every: 24 * time.Hour, Rate: 4 << 20}
 
 // scrubBatch is the number of entries that are read at once: one bundle of the log.
 const scrubBatch = 256
@@ -103,6 +103,6 @@ func (sc *Scrubber) scrubLog(ctx context.Context, rate int64) error {
 			}
 			return nil
 		}
-		sleep.For(ctx, time.Duration(float64(batch)/float64(rate)*float64(time.Second)))
+		sleep.Sleep(ctx, time.Duration(float64(batch)/float64(rate)*float64(time.Second)))
 	}
 }

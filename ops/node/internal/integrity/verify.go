@@ -78,7 +78,7 @@ func (v *Verifier) saveProgress() {
 func WaitUntilLogIdle(ctx context.Context, s *store.Store) {
 	before := s.Size()
 	for limit := time.Now().Add(quietTimeout); ctx.Err() == nil && time.Now().Before(limit); {
-		sleep.For(ctx, quietPause)
+		sleep.Sleep(ctx, quietPause)
 		size := s.Size()
 		if size == before {
 			return

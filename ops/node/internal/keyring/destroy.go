@@ -21,7 +21,7 @@ const destroyInterval = 5 * time.Second
 // DestroyLoop removes the sealing keys that our directory orders destroyed (SPEC §5.3 rule 16). It
 // keeps checking, because someone may copy a key back into the folder.
 func (r *Rotation) DestroyLoop(ctx context.Context) {
-	for sleep.For(ctx, destroyInterval) {
+	for sleep.Sleep(ctx, destroyInterval) {
 		r.destroyKeys()
 	}
 }

@@ -43,11 +43,11 @@ type Keyring struct {
 	Group *ceremony.Keyring
 	// Cheap is set if a key file had the cost of a test network at the start.
 	Cheap bool
-	docs  *documents.View
+	docs  *documents.Documents
 }
 
 // Load opens the keys in dir.
-func Load(dir string, passphrase []byte, docs *documents.View) (*Keyring, error) {
+func Load(dir string, passphrase []byte, docs *documents.Documents) (*Keyring, error) {
 	tls, err := keys.Load(filepath.Join(dir, ceremony.TLSKeyFile), keys.PurposeTLS, passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("tls key: %w", err)

@@ -25,7 +25,7 @@ import (
 type Rotation struct {
 	Self  string // this node's name
 	Keys  *Keyring
-	Docs  *documents.View
+	Docs  *documents.Documents
 	Store *store.Store
 	Group *group.Group
 	Log   *slog.Logger

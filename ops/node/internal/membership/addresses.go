@@ -20,7 +20,7 @@ const addressCheckPause = 5 * time.Second
 // still listens at its old address.
 type AddressCheck struct {
 	Self   string
-	Roster *roster.Tracker
+	Roster *roster.RosterTracker
 	// Listens is the address at which this node listens, if a directory has ever listed that.
 	Listens string
 	// Dial opens a new connection to a node at its address in the directory, and closes it.
@@ -35,7 +35,7 @@ func (c *AddressCheck) Run(ctx context.Context) {
 	if c.Listens != "" {
 		dialled[c.Self] = c.Listens
 	}
-	for ; ctx.Err() == nil; sleep.For(ctx, addressCheckPause) {
+	for ; ctx.Err() == nil; sleep.Sleep(ctx, addressCheckPause) {
 		nodes := c.Roster.Get().Nodes
 		maps.DeleteFunc(dialled, func(name, _ string) bool { return nodes[name].Name == "" })
 		var alarms []string

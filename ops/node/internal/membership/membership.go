@@ -42,10 +42,10 @@ const probeTimeout = 3 * time.Second
 // as a non-voter, promotes it once it has caught up, and removes a node that has left.
 type Manager struct {
 	Self   string // this node's name
-	Docs   *documents.View
+	Docs   *documents.Documents
 	Store  *store.Store
 	Group  *group.Group
-	Roster *roster.Tracker
+	Roster *roster.RosterTracker
 	Line   *link.Line
 	Log    *slog.Logger
 	// LacksKeys returns an error if this node lacks the group's keys and another voter has them.
@@ -56,7 +56,7 @@ type Manager struct {
 // voters, and hands over leadership if this node is unfit.
 func (m *Manager) Run(ctx context.Context) {
 	var handed time.Time
-	for sleep.Second(ctx) {
+	for sleep.SleepToSecond(ctx) {
 		if why := m.whyUnfitToLead(); why != "" && time.Since(handed) >= handOverPause {
 			handed = time.Now()
 			m.transferLeadership(ctx, why)

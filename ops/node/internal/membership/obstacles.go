@@ -23,7 +23,7 @@ const obstaclePause = 10 * time.Second
 // A node without a leader dials all the others. A node with one dials those that have no vote.
 type ObstacleCheck struct {
 	Self   string
-	Roster *roster.Tracker
+	Roster *roster.RosterTracker
 	Group  *group.Group
 	Log    *slog.Logger
 	// Try returns why this node and another cannot talk, or nil if they can.
@@ -34,7 +34,7 @@ type ObstacleCheck struct {
 
 // Run searches until ctx ends, and logs each new obstacle.
 func (c *ObstacleCheck) Run(ctx context.Context) {
-	for sleep.For(ctx, obstaclePause) {
+	for sleep.Sleep(ctx, obstaclePause) {
 		_, led := c.Group.Leader()
 		voters, before, found := c.Group.OtherVoters(), c.Obstacles(), map[string]string{}
 		for name, node := range c.Roster.Get().Nodes {

@@ -23,8 +23,8 @@ const (
 	// maxUnmergedLocal replaces maxUnmerged for duties without a peer. It is higher because only
 	// our own scripts open such duties in bulk.
 	maxUnmergedLocal = 50
-	// Pause is the least time between two merged pages to the same audience, in milliseconds.
-	Pause hotline.Time = 60_000
+	// MergePause is the least time between two merged pages to the same audience, in milliseconds.
+	MergePause hotline.Time = 60_000
 	// maxSkew is how far a former leader's clock may be ahead.
 	maxSkew = hotline.Time(hotline.MaxClockSkew / time.Millisecond)
 )
@@ -54,8 +54,8 @@ func audienceOf(p *ledger.Paging) audience {
 	return audience{queueKeyOfPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
 }
 
-// Audience names the pages that one merged page would stand for, alike on all nodes.
-func Audience(p *ledger.Paging) string {
+// MergeAudience names the pages that one merged page would stand for, alike on all nodes.
+func MergeAudience(p *ledger.Paging) string {
 	a := audienceOf(p)
 	return fmt.Sprintf("%d %s %d %d %d %s: %s", a.duty, a.peer, a.seat, a.status, a.precedence, a.office, a.targets)
 }
@@ -66,23 +66,23 @@ type cover struct {
 	repeat uint64 // repeat number of the merged page
 }
 
-// Pages tracks which pages one leader has merged. The zero value is ready to use: a new leader
+// MergedPages tracks which pages one leader has merged. The zero value is ready to use: a new leader
 // reads from the open pages what its predecessor has merged.
-type Pages struct {
+type MergedPages struct {
 	sizes  map[queue]int
 	covers map[uint64]cover // the pages that a merged page covers, by due entry
 	last   map[audience]hotline.Time
 }
 
 // IsMerged reports whether another page was sent, or will be, in place of this one.
-func (m *Pages) IsMerged(p *ledger.Paging) bool {
+func (m *MergedPages) IsMerged(p *ledger.Paging) bool {
 	_, merged := m.covers[p.Page.Index]
 	return merged
 }
 
 // MergedCount returns how many duties a message about the page stands for, or 0 if the page is not
 // merged with others.
-func (m *Pages) MergedCount(p *ledger.Paging) int {
+func (m *MergedPages) MergedCount(p *ledger.Paging) int {
 	if n := m.sizes[queueKeyOfPage(p)]; n > maxUnmergedLocal || p.Page.Peer != "" && n > maxUnmerged ||
 		m.IsMerged(p) && n > 1 {
 		return n
@@ -92,7 +92,7 @@ func (m *Pages) MergedCount(p *ledger.Paging) int {
 
 // StartDuePages goes through all open pages and calls start for each unstarted one that should be
 // sent now. start reports whether it began the page.
-func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
+func (m *MergedPages) StartDuePages(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
 	isNew := m.covers == nil
 	live := m.recountQueuesDropFinished(open, now)
 	if isNew {
@@ -138,7 +138,7 @@ func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func
 
 // inherit lets the newest page that has reached each audience of a flood start its pause, and stand
 // for the pages that were waiting by then.
-func (m *Pages) inherit(open []ledger.Paging, now hotline.Time) {
+func (m *MergedPages) inherit(open []ledger.Paging, now hotline.Time) {
 	type carrier struct {
 		index uint64
 		sent  hotline.Time
@@ -155,7 +155,7 @@ func (m *Pages) inherit(open []ledger.Paging, now hotline.Time) {
 	}
 
 	for a, c := range newest {
-		if now-c.sent < Pause {
+		if now-c.sent < MergePause {
 			m.last[a] = min(c.sent, now)
 		}
 	}
@@ -170,7 +170,7 @@ func (m *Pages) inherit(open []ledger.Paging, now hotline.Time) {
 
 // recountQueuesDropFinished recounts the queues, and forgets finished pages and expired pauses. It
 // returns the pages of open duties by the index of their Due entry.
-func (m *Pages) recountQueuesDropFinished(open []ledger.Paging, now hotline.Time) map[uint64]*ledger.Paging {
+func (m *MergedPages) recountQueuesDropFinished(open []ledger.Paging, now hotline.Time) map[uint64]*ledger.Paging {
 	if m.covers == nil {
 		m.covers, m.last = map[uint64]cover{}, map[audience]hotline.Time{}
 	}
@@ -183,7 +183,7 @@ func (m *Pages) recountQueuesDropFinished(open []ledger.Paging, now hotline.Time
 		}
 	}
 	maps.DeleteFunc(m.covers, func(due uint64, _ cover) bool { return live[due] == nil })
-	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= Pause || now < t })
+	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= MergePause || now < t })
 	return live
 }
 

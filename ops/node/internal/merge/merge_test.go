@@ -13,7 +13,7 @@ import (
 // leader holds open pages, and delivers each that is started.
 type leader struct {
 	*testing.T
-	Pages
+	MergedPages
 	open []ledger.Paging
 	next uint64
 }
@@ -54,26 +54,26 @@ func TestFloodPagesOnceAMinute(t *testing.T) {
 	l.add(1, "XB", hotline.Immediate, "desk")
 	l.add(1, "XB", hotline.Flash, "director")
 	l.want(3, "XC#1401/0 XB#1402/0 XB#1403/1401")
-	l.want(Pause, "")
-	l.want(Pause+1, "XB#101/1401")
-	l.want(10*Pause, "") // the ladder asks for no repetition
+	l.want(MergePause, "")
+	l.want(MergePause+1, "XB#101/1401")
+	l.want(10*MergePause, "") // the ladder asks for no repetition
 	for i := range 3 {
 		l.open[i].Stage, l.open[i].Repeat = ledger.PageIntend, 1
 	}
-	l.want(11*Pause, "XB#1/1401")
-	l.want(12*Pause, "")
+	l.want(11*MergePause, "XB#1/1401")
+	l.want(12*MergePause, "")
 }
 
 // Promise: no duty is left without an alarm when the page that stood for it fails or is over.
 func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 	l := &leader{T: t}
 	l.add(10, "XB", hotline.Flash, "desk")
-	l.want(5*Pause, "XB#1/10")
+	l.want(5*MergePause, "XB#1/10")
 	l.open[0].Taken = nil
-	l.want(6*Pause, "XB#2/10")
+	l.want(6*MergePause, "XB#2/10")
 	l.open = slices.Delete(l.open, 0, 8)
-	l.want(6*Pause+1, "") // an officer works through them
-	l.want(0, "XB#9/2")   // a clock that was set back holds nothing up
+	l.want(6*MergePause+1, "") // an officer works through them
+	l.want(0, "XB#9/2")        // a clock that was set back holds nothing up
 	l.open = nil
 	l.add(1, "XB", hotline.Flash, "desk")
 	l.want(1, "XB#11/0")
@@ -83,20 +83,20 @@ func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 func TestNewLeaderGoesOnWithAFlood(t *testing.T) {
 	l := &leader{T: t}
 	l.add(10, "XB", hotline.Flash, "desk")
-	l.want(Pause, "XB#1/10")
-	l.open[0].Taken[0].First = Pause
-	l.Pages = Pages{}
-	l.want(Pause+1, "")
+	l.want(MergePause, "XB#1/10")
+	l.open[0].Taken[0].First = MergePause
+	l.MergedPages = MergedPages{}
+	l.want(MergePause+1, "")
 
 	l.add(1, "XB", hotline.Flash, "desk")
-	l.open[10].Page.Time = Pause + 2
-	l.Pages = Pages{}
-	l.want(Pause+3, "")
-	l.want(2*Pause, "XB#11/11")
-	l.open[10].Taken[0].First = 2 * Pause
-	l.Pages = Pages{}
-	l.want(5*Pause, "")
+	l.open[10].Page.Time = MergePause + 2
+	l.MergedPages = MergedPages{}
+	l.want(MergePause+3, "")
+	l.want(2*MergePause, "XB#11/11")
+	l.open[10].Taken[0].First = 2 * MergePause
+	l.MergedPages = MergedPages{}
+	l.want(5*MergePause, "")
 
 	l.open = l.open[1:10] // both pages that went out are acknowledged
-	l.want(5*Pause+1, "XB#2/9")
+	l.want(5*MergePause+1, "XB#2/9")
 }

@@ -15,7 +15,7 @@ func TestWhereMergingBegins(t *testing.T) {
 		for i := range uint64(most + 2) {
 			open = append(open, ledger.Paging{Stage: ledger.PageIntend, Page: ledger.Effect{Index: 1 + i, Peer: peer}})
 		}
-		var m Pages
+		var m MergedPages
 		for _, step := range []struct{ duties, pages, standsFor int }{
 			{most, most, 0}, {most + 1, 1, most + 1}, {most + 2, 0, most + 2}, {1, 0, 0},
 		} {

@@ -93,8 +93,8 @@ func Run(t *testing.T, test func(*testing.T, *World)) {
 type Node struct {
 	Name   string
 	Store  *store.Store
-	Docs   *documents.View
-	Roster *roster.Tracker
+	Docs   *documents.Documents
+	Roster *roster.RosterTracker
 	Group  *group.Group // only from World.Group
 	Line   *link.Line   // only from World.Group, or after Connect
 
@@ -116,8 +116,8 @@ func (w *World) newNode(p *hotlinetest.Party, name string) *Node {
 	Must(w.t, err)
 	w.t.Cleanup(func() { _ = s.Close() }) // a test may have closed it
 	n := &Node{Name: name, Store: s, world: w, party: p}
-	n.Docs = &documents.View{Party: p.Code, Folder: w.folder, Store: s, Now: Now}
-	n.Roster = &roster.Tracker{Docs: n.Docs, Cache: documents.OpenCache(dir, Log), Changed: func() {}}
+	n.Docs = &documents.Documents{Party: p.Code, Folder: w.folder, Store: s, Now: Now}
+	n.Roster = &roster.RosterTracker{Docs: n.Docs, Cache: documents.OpenCache(dir, Log), Changed: func() {}}
 	n.Roster.InstallInitialRoster(false)
 	return n
 }

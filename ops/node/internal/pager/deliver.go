@@ -158,7 +158,7 @@ func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt)
 
 // logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes Save.
 func (pg *Pager) logAttempt(a *page.Attempt) {
-	wake.Up(pg.attempted)
+	wake.Wake(pg.attempted)
 	pg.evidence.noteChannel(a)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {

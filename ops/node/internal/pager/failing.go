@@ -194,7 +194,7 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 // test, because the command may have rights that the node lacks. So if the channel is down, the
 // node tests it at once: it may have no page to send that would show the repair.
 func (pg *Pager) RecordTest(channel, officer string, passed bool) {
-	defer wake.Up(pg.attempted)
+	defer wake.Wake(pg.attempted)
 	if passed {
 		pg.successes.noteTest(address{channel, officer})
 	}
@@ -208,7 +208,7 @@ func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 	}
 	pg.mu.Unlock()
 	if down, _ := pg.failures(); passed && slices.Contains(down, channel) {
-		wake.Up(pg.retest)
+		wake.Wake(pg.retest)
 	}
 }
 

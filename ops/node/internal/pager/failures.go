@@ -40,7 +40,7 @@ func (d *pageJobs) noteFailure(f failure) {
 		return
 	}
 	d.failed.list = append(d.failed.list, f)
-	wake.Up(d.failed.added)
+	wake.Wake(d.failed.added)
 }
 
 // settleFailures asks the other nodes each second while failures wait, until ctx ends.
@@ -51,7 +51,7 @@ func (d *pageJobs) settleFailures(ctx context.Context) {
 			return
 		case <-d.failed.added:
 		}
-		for waiting := true; waiting && sleep.Second(ctx); {
+		for waiting := true; waiting && sleep.SleepToSecond(ctx); {
 			_, pages := d.askNodes(ctx, d.Group.OtherNodes())
 			elsewhere := reports{}
 			elsewhere.add(slices.Concat(pages...))

@@ -276,7 +276,7 @@ func (pg *Pager) ReportIncidents() json.RawMessage {
 // EndOrphanedIncidents does this node's part in ending the incidents that have outlived their
 // pages, until ctx ends.
 func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []ready.Node, leader func() (string, bool)) {
-	for round := 0; sleep.For(ctx, incidentRound); round++ {
+	for round := 0; sleep.Sleep(ctx, incidentRound); round++ {
 		name, _ := leader()
 		pg.incidents.learn(reports(), name)
 		due, kept := pg.incidents.age(name == pg.Node, pg.urgentDuties())
@@ -290,6 +290,6 @@ func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []read
 				pg.tell(ctx, x.Notice, x.Via)
 			}
 		}
-		wake.Up(pg.attempted)
+		wake.Wake(pg.attempted)
 	}
 }

@@ -90,7 +90,7 @@ func (pg *Pager) catchUpAfterPause(ctx context.Context) bool {
 // state.
 func pauseAfterReading(ctx context.Context, loop *pulse.Loop, openPages int) {
 	loop.Wait()
-	sleep.For(ctx, time.Duration(openPages)*pausePerPage)
+	sleep.Sleep(ctx, time.Duration(openPages)*pausePerPage)
 }
 
 // pageJobs tracks the pages in progress for one source. Only run's goroutine uses its
@@ -302,7 +302,7 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) jobResul
 	}
 	if !d.source.record(ctx, &entry) {
 		// Without a logged outcome the page is sent again, so pause to delay that repeat.
-		sleep.For(ctx, pageRetryPause)
+		sleep.Sleep(ctx, pageRetryPause)
 		return x
 	}
 	d.Ends.WithLabelValues(entry.End.String()).Inc()

@@ -45,7 +45,7 @@ func (s *loggedPages) recordEarlierOutcomes(ctx context.Context) {
 }
 
 // NotifyPagesChanged tells RunLadders to read the open pages again. It never blocks.
-func (pg *Pager) NotifyPagesChanged() { wake.Up(pg.nudge) }
+func (pg *Pager) NotifyPagesChanged() { wake.Wake(pg.nudge) }
 
 // NotifyPageDue logs and counts a page of the ledger that is due, and has it delivered.
 func (pg *Pager) NotifyPageDue(e *ledger.Effect) {
@@ -71,7 +71,7 @@ func (pg *Pager) logDuePage(e *ledger.Effect) {
 // that the log shows each intent and outcome.
 type loggedPages struct {
 	*Pager
-	merge merge.Pages
+	merge merge.MergedPages
 }
 
 func (s *loggedPages) open(now hotline.Time) []ledger.Paging { return s.openPages(now) }
@@ -85,7 +85,7 @@ func (s *loggedPages) describe(p *ledger.Paging) *openPage {
 }
 
 func (s *loggedPages) names(p *ledger.Paging) pageNames {
-	return pageNames{own: rungName(p), audience: merge.Audience(p), merged: s.merge.IsMerged(p)}
+	return pageNames{own: rungName(p), audience: merge.MergeAudience(p), merged: s.merge.IsMerged(p)}
 }
 
 func rungName(p *ledger.Paging) string { return hex.EncodeToString(p.Key[:]) }
@@ -177,7 +177,7 @@ func (s *loggedPages) commit(ctx context.Context, x *hotline.Page) bool {
 	}
 	if ctx.Err() == nil {
 		s.Log.Error("the progress of a page cannot be recorded", "entry", x.Due, "why", err)
-		sleep.For(ctx, group.RetryPause)
+		sleep.Sleep(ctx, group.RetryPause)
 	}
 	return false
 }

@@ -128,7 +128,7 @@ func openRungs(s *ledger.State, now hotline.Time) (list []openRung) {
 // rungSchedule runs the leader's rules for floods over the open rungs, as if every page were
 // delivered at once. The zero value is ready to use.
 type rungSchedule struct {
-	merge merge.Pages
+	merge merge.MergedPages
 	begun map[uint64]*need // by the index of the page's Due entry
 }
 
@@ -172,10 +172,10 @@ func (r *openRung) nextStep(last *need) ledger.Paging {
 func (s *rungSchedule) begin(r *openRung, p ledger.Paging, now hotline.Time,
 	describe func(*ledger.Paging, int) *openPage) {
 	// The leader names the audience after the officers in its log, and the rota may have moved on.
-	own, audiences := rungName(&p), []string{merge.Audience(&p), merge.Audience(&r.logged)}
+	own, audiences := rungName(&p), []string{merge.MergeAudience(&p), merge.MergeAudience(&r.logged)}
 	n := &need{id: own, own: own, urgent: urgencyOf(&p.Page).IsUrgent()}
 	if s.merge.IsMerged(&p) {
-		n.names, n.due, n.pace = append(audiences, own), now, merge.Pause
+		n.names, n.due, n.pace = append(audiences, own), now, merge.MergePause
 		for _, other := range s.begun {
 			if other != nil && other.names[0] == audiences[0] {
 				other.replaced = true

@@ -81,7 +81,7 @@ type Config struct {
 	Group    *group.Group
 	Log      *slog.Logger
 	Now      func() hotline.Time
-	Pulse    *pulse.Monitor
+	Pulse    *pulse.PulseMonitor
 	// commits a command, retrying while the error is transient
 	Commit func(context.Context, *ledger.Command) error
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
@@ -147,7 +147,7 @@ func (pg *Pager) Reloaded(settings []config.Page) {
 	pg.settingsDigests = digests
 	pg.mu.Unlock()
 	pg.reloads.Add(1)
-	wake.Up(pg.retest)
-	wake.Up(pg.attempted)
-	wake.Up(pg.nudge)
+	wake.Wake(pg.retest)
+	wake.Wake(pg.attempted)
+	wake.Wake(pg.nudge)
 }

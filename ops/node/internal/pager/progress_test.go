@@ -111,7 +111,7 @@ func TestWaitingPageIsReportedOnlyIfItWillLeave(t *testing.T) {
 		"no channel":          {precedence: hotline.Flash, jobs: 256, none: true},
 	} {
 		pg := newTestPager(t, wholeSeconds)
-		pg.Pulse = new(pulse.Monitor)
+		pg.Pulse = new(pulse.PulseMonitor)
 		pg.evidence.failing["phone"] = c.fails
 		if c.none {
 			pg.Channels = new(page.Pager)
@@ -237,7 +237,7 @@ func TestEndedCallStopsItsPage(t *testing.T) {
 // the node stuck.
 func TestPauseForManyPagesIsExcused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var m pulse.Monitor
+		var m pulse.PulseMonitor
 		nodetest.Go(t, m.Run)
 		began := time.Now()
 		pauseAfterReading(t.Context(), m.Watch("pages"), 600_000)

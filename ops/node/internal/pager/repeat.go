@@ -27,7 +27,7 @@ const maxRepeats = 256
 func (rp *Repeater) Run(ctx context.Context) {
 	loop := rp.Pager.Pulse.Watch("alarms at the desks")
 	defer loop.End()
-	for last := repeatCursor(rp.Pager.Now()); sleep.Second(ctx); {
+	for last := repeatCursor(rp.Pager.Now()); sleep.SleepToSecond(ctx); {
 		loop.Turn()
 		now := rp.Pager.Now()
 		if after, ok := last.advance(now); ok {

@@ -171,7 +171,7 @@ func (d *pageJobs) startRetries(ctx context.Context, p *openPage, routes map[uin
 		return
 	}
 	d.retryInBackground(ctx, p, func(wanted context.Context) []hotline.PageAttempt {
-		sleep.For(wanted, pauseAfterSpare)
+		sleep.Sleep(wanted, pauseAfterSpare)
 		return d.retryRoutes(wanted, nil, p, routes)
 	})
 }

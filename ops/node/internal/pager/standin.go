@@ -54,10 +54,10 @@ func (s *StandIn) Run(ctx context.Context) {
 	sending.Go(func() { s.Pager.run(ctx, "pages in the leader's place", s.pages, due) })
 	loop := s.Pager.Pulse.Watch("the check of the leader's pages")
 	defer loop.End()
-	for sleep.Second(ctx) {
+	for sleep.SleepToSecond(ctx) {
 		loop.Turn()
 		if s.pages.request(s.check(ctx)) {
-			wake.Up(due)
+			wake.Wake(due)
 		}
 		pauseAfterReading(ctx, loop, len(s.rungs.begun))
 	}

@@ -143,7 +143,7 @@ func (d *pageJobs) refreshOrResolveNotice(ctx context.Context, r unresolvedNotic
 			if d.tell(ctx, r.notice, r.channel) || try == tries {
 				return
 			}
-			sleep.For(ctx, time.Duration(try)*5*time.Second)
+			sleep.Sleep(ctx, time.Duration(try)*5*time.Second)
 		}
 	})
 }

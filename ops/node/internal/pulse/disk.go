@@ -19,9 +19,9 @@ const (
 	retestPause = 10 * time.Second
 )
 
-// Disk times the synced writes of Raft's log, in the ticks of its Monitor. It is safe for
+// DiskPulse times the synced writes of Raft's log, in the ticks of its PulseMonitor. It is safe for
 // concurrent use, but only one write may be under way.
-type Disk struct {
+type DiskPulse struct {
 	mu      sync.Mutex
 	now     int // ticks so far
 	writing bool
@@ -30,7 +30,7 @@ type Disk struct {
 }
 
 // BeginWrite implements replica.Config.BeginWrite.
-func (d *Disk) BeginWrite() (end func()) {
+func (d *DiskPulse) BeginWrite() (end func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.writing = true
@@ -44,16 +44,16 @@ func (d *Disk) BeginWrite() (end func()) {
 }
 
 // tick counts a tick, and reports whether a slow write is under way.
-func (d *Disk) tick() (inSlowWrite bool) {
+func (d *DiskPulse) tick() (inSlowWrite bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.now++
 	return d.isInSlowWrite()
 }
 
-func (d *Disk) isInSlowWrite() bool { return d.writing && d.now-d.began >= slowTicks }
+func (d *DiskPulse) isInSlowWrite() bool { return d.writing && d.now-d.began >= slowTicks }
 
-func (d *Disk) ticksPerWrite() int {
+func (d *DiskPulse) ticksPerWrite() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.writing {
@@ -63,22 +63,22 @@ func (d *Disk) ticksPerWrite() int {
 }
 
 // Slow reports whether the last write, or the one under way, has taken more than three seconds.
-func (d *Disk) Slow() bool { return d.ticksPerWrite() >= slowTicks }
+func (d *DiskPulse) Slow() bool { return d.ticksPerWrite() >= slowTicks }
 
 // Stalled reports whether the write under way has taken more than three seconds.
-func (d *Disk) Stalled() bool {
+func (d *DiskPulse) Stalled() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.isInSlowWrite()
 }
 
 // Quick reports whether neither the last write nor the one under way has come near to being slow.
-func (d *Disk) Quick() bool { return d.ticksPerWrite() <= quickTicks }
+func (d *DiskPulse) Quick() bool { return d.ticksPerWrite() <= quickTicks }
 
 // Retest times testWrite whenever the disk is not quick, until ctx ends. A quiet group may write
 // nothing for a long time, and would not notice that the disk has recovered.
-func (d *Disk) Retest(ctx context.Context, testWrite func() error) {
-	for sleep.For(ctx, retestPause) {
+func (d *DiskPulse) Retest(ctx context.Context, testWrite func() error) {
+	for sleep.Sleep(ctx, retestPause) {
 		if d.Quick() {
 			continue
 		}

@@ -23,13 +23,13 @@ import (
 // requests to its group time out well before that.
 const maxMissed = 30
 
-// Hook is called at each turn of a loop. A test blocks in it to freeze that loop.
-type Hook func(loop string)
+// PulseHook is called at each turn of a loop. A test blocks in it to freeze that loop.
+type PulseHook func(loop string)
 
-// Monitor watches the loops of one node. The zero value is ready for concurrent use.
-type Monitor struct {
-	Hook Hook
-	Disk Disk
+// PulseMonitor watches the loops of one node. The zero value is ready for concurrent use.
+type PulseMonitor struct {
+	Hook PulseHook
+	Disk DiskPulse
 
 	mu    sync.Mutex
 	loops map[*Loop]bool
@@ -37,7 +37,7 @@ type Monitor struct {
 
 // Loop is the sign of life of one loop.
 type Loop struct {
-	monitor *Monitor
+	monitor *PulseMonitor
 	name    string
 	missed  atomic.Int32 // ticks since the last turn, or waiting
 }
@@ -45,7 +45,7 @@ type Loop struct {
 const waiting = -1
 
 // Watch begins to watch a loop. Technicians read the name. Call End when the loop returns.
-func (m *Monitor) Watch(name string) *Loop {
+func (m *PulseMonitor) Watch(name string) *Loop {
 	l := &Loop{monitor: m, name: name}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -75,8 +75,8 @@ func (l *Loop) Turn() {
 func (l *Loop) Wait() { l.missed.Store(waiting) }
 
 // Run counts ticks until ctx ends.
-func (m *Monitor) Run(ctx context.Context) {
-	for sleep.Second(ctx) {
+func (m *PulseMonitor) Run(ctx context.Context) {
+	for sleep.SleepToSecond(ctx) {
 		if m.Disk.tick() {
 			continue
 		}
@@ -91,7 +91,7 @@ func (m *Monitor) Run(ctx context.Context) {
 }
 
 // Stuck returns an error that names the loops which stand still, or nil if all turn.
-func (m *Monitor) Stuck() error {
+func (m *PulseMonitor) Stuck() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var names []string

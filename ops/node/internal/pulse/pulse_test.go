@@ -13,7 +13,7 @@ import (
 // Promise: only a loop that neither turns nor waits makes its node stuck, and only for as long.
 func TestOnlyALoopThatStandsStillIsStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var m Monitor
+		var m PulseMonitor
 		go m.Run(t.Context())
 		time.Sleep(time.Second / 2)
 		expect := func(after time.Duration, stuck bool, when string) {
@@ -55,11 +55,11 @@ func TestSlowWriteIsNotStuck(t *testing.T) {
 		"the test fails":  {12 * s, 0, io.ErrShortWrite, state{slow: true}, state{slow: true, stuck: true}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var m Monitor
+			var m PulseMonitor
 			go m.Run(t.Context())
 			time.Sleep(s / 2)
 			go m.Disk.Retest(t.Context(), func() error {
-				sleep.For(t.Context(), c.test)
+				sleep.Sleep(t.Context(), c.test)
 				return c.testError
 			})
 			expect := func(want state) {

@@ -37,7 +37,7 @@ type Poller struct {
 	Now   func() hotline.Time
 	Group *group.Group
 	Up    *prometheus.GaugeVec
-	Pulse *pulse.Monitor
+	Pulse *pulse.PulseMonitor
 
 	mu    sync.Mutex
 	nodes map[string]*nodeState
@@ -61,7 +61,7 @@ type nodeState struct {
 func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 	loop := p.Pulse.Watch("the check of the other nodes")
 	defer loop.End()
-	for ; ctx.Err() == nil; sleep.For(ctx, PollInterval) {
+	for ; ctx.Err() == nil; sleep.Sleep(ctx, PollInterval) {
 		loop.Turn()
 		names := p.Group.OtherNodes()
 		answers := make([]*ready.Node, len(names))

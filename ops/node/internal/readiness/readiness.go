@@ -38,7 +38,7 @@ import (
 // Checker decides whether the party can warn and be warned.
 type Checker struct {
 	Node   string
-	Docs   *documents.View
+	Docs   *documents.Documents
 	Store  *store.Store
 	Log    *slog.Logger
 	Now    func() hotline.Time
@@ -56,7 +56,7 @@ type Checker struct {
 	Advice     func() []string // returns advice that only this node can give
 	Instrument string          // see config.Config
 
-	Technicians reminder.Technicians
+	Technicians reminder.Reminder
 
 	lists contactAndNetworkLists
 	// heldBack is the newest amendment that was refused because some of our nodes do not support
@@ -200,7 +200,7 @@ func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name
 // ends.
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 	ch.lists.search(ch.Store, ch.Docs.Party)
-	for sleep.For(ctx, PollInterval) {
+	for sleep.Sleep(ctx, PollInterval) {
 		ch.lists.search(ch.Store, ch.Docs.Party)
 		facts := ch.collectFacts()
 		findings := ready.Check(facts).Findings

@@ -11,7 +11,7 @@ import (
 
 // Promise: the service keeps as many connections as its limit names, and closes the next.
 func TestConnectionsEndAtTheirLimit(t *testing.T) {
-	var s Server
+	var s PublicRecord
 	for open := range hotline.MaxRecordConnections + 1 {
 		c, _ := net.Pipe()
 		s.limitConnections(c, http.StateNew)

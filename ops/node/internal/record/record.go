@@ -31,8 +31,8 @@ import (
 	"example.org/hotline/ops/node/internal/witness"
 )
 
-// Server is the HTTP server for checkpoints and hash tiles. Close may be called without Start.
-type Server struct {
+// PublicRecord is the HTTP server for checkpoints and hash tiles. Close may be called without Start.
+type PublicRecord struct {
 	Store    *store.Store
 	Log      *slog.Logger
 	Newest   func() *witness.Head // returns the newest cosigned checkpoint; nil until there is one
@@ -47,7 +47,7 @@ type Server struct {
 }
 
 // Start listens on addr and serves in the background. An empty addr leaves the service off.
-func (r *Server) Start(addr string) error {
+func (r *PublicRecord) Start(addr string) error {
 	if addr == "" {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (r *Server) Start(addr string) error {
 }
 
 // Close waits briefly for requests in progress, and then closes their connections.
-func (r *Server) Close() {
+func (r *PublicRecord) Close() {
 	if r.server == nil {
 		return
 	}
@@ -88,7 +88,7 @@ const bareTileKept = time.Minute
 const shutdownTimeout = time.Second
 
 // limitConnections closes a new connection, before reading from it, if too many are open.
-func (r *Server) limitConnections(c net.Conn, s http.ConnState) {
+func (r *PublicRecord) limitConnections(c net.Conn, s http.ConnState) {
 	switch s {
 	case http.StateNew:
 		if r.conns.Add(1) > hotline.MaxRecordConnections {
@@ -100,7 +100,7 @@ func (r *Server) limitConnections(c net.Conn, s http.ConnState) {
 }
 
 // ServeHTTP serves /checkpoint and /tile/, and answers anything else with an uncached error.
-func (r *Server) ServeHTTP(w http.ResponseWriter, q *http.Request) {
+func (r *PublicRecord) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 	status, text := r.serveFile(w, q)
 	if status == 0 {
 		return
@@ -114,7 +114,7 @@ func (r *Server) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 
 // serveFile writes the requested checkpoint or tile and returns 0. Otherwise it returns the HTTP
 // error status and message for the caller to send.
-func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, text string) {
+func (r *PublicRecord) serveFile(w http.ResponseWriter, q *http.Request) (status int, text string) {
 	what := "refused"
 	defer func() { r.Requests.WithLabelValues(what).Inc() }()
 	if !r.limiter.Allow() {
@@ -144,7 +144,7 @@ func (r *Server) serveFile(w http.ResponseWriter, q *http.Request) (status int, 
 
 // cutOrigin removes the origin of our log from the beginning of a path, and reports whether it was
 // there. The origin of an earlier log stays, so nothing is found below it.
-func (r *Server) cutOrigin(path string) (rest string, found bool) {
+func (r *PublicRecord) cutOrigin(path string) (rest string, found bool) {
 	if !strings.HasPrefix(path, "hotline/") {
 		return path, false
 	}
@@ -158,7 +158,7 @@ func (r *Server) cutOrigin(path string) (rest string, found bool) {
 // cacheFor returns the value of Cache-Control for an answer that stays true for d.
 func cacheFor(d time.Duration) string { return "public, max-age=" + strconv.Itoa(int(d/time.Second)) }
 
-func (r *Server) serveCheckpoint(w http.ResponseWriter) (status int, text string) {
+func (r *PublicRecord) serveCheckpoint(w http.ResponseWriter) (status int, text string) {
 	h := r.Newest()
 	if h == nil {
 		return http.StatusNotFound, "no witness has cosigned a checkpoint of this log yet"
@@ -169,7 +169,7 @@ func (r *Server) serveCheckpoint(w http.ResponseWriter) (status int, text string
 	return 0, ""
 }
 
-func (r *Server) serveTile(w http.ResponseWriter, path string, underOrigin bool) (status int, text string) {
+func (r *PublicRecord) serveTile(w http.ResponseWriter, path string, underOrigin bool) (status int, text string) {
 	h := r.Newest()
 	if h == nil {
 		return http.StatusNotFound, "no witness has cosigned a checkpoint of this log yet"

@@ -16,7 +16,7 @@ import (
 
 // Promise: the checkpoint is served as it is, and entries are never served.
 func TestServesTheCheckpointButNoEntries(t *testing.T) {
-	s := &Server{Newest: func() *witness.Head { return &witness.Head{Note: []byte("a note")} },
+	s := &PublicRecord{Newest: func() *witness.Head { return &witness.Head{Note: []byte("a note")} },
 		Requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "requests"}, []string{"what"}),
 		limiter:  rate.NewLimiter(rate.Inf, 0)}
 	for path, want := range map[string]int{"/checkpoint": http.StatusOK, "/checkpoint?x": http.StatusNotFound,
@@ -34,7 +34,7 @@ func TestServesTheCheckpointButNoEntries(t *testing.T) {
 func TestOnlyTilesBelowTheOriginAreKeptForEver(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		head := &witness.Head{Note: []byte("a note"), Checkpoint: tlog.Checkpoint{Origin: tlog.Origin("XA", 2), Size: 2}}
-		s := &Server{Store: w.Alone().Store, Newest: func() *witness.Head { return head },
+		s := &PublicRecord{Store: w.Alone().Store, Newest: func() *witness.Head { return head },
 			Requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "requests"}, []string{"what"}),
 			limiter:  rate.NewLimiter(rate.Inf, 0)}
 		for _, c := range []struct {

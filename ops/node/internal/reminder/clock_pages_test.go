@@ -11,7 +11,7 @@ import (
 // Promise: other parties that lie about the time can wake our technician three times, and then not
 // before they have been quiet for a week.
 func TestContradictedClockPagesThreeTimes(t *testing.T) {
-	var s Schedule
+	var s ReminderSchedule
 	now := time.Unix(1_800_000_000, 0)
 	for _, c := range []struct{ quietHours, pages int }{{0, 3}, {7*24 - 1, 0}, {7 * 24, 3}} {
 		pages := 0
@@ -33,7 +33,7 @@ func TestContradictedClockPagesThreeTimes(t *testing.T) {
 func TestEndedFindingIsForgotten(t *testing.T) {
 	const began = 1_800_000_000_000
 	for after, remembered := range map[hotline.Time]int{25*60_000 - 1: 1, 25 * 60_000: 0} {
-		var x Technicians
+		var x Reminder
 		x.Update(&ready.Facts{Now: began}, []ready.Finding{ready.NoLeader.Finding("")}, nil)
 		x.Update(&ready.Facts{Now: began + after}, nil, nil)
 		if len(x.sightings) != remembered {

@@ -22,12 +22,12 @@ const (
 	pagedFor = usualGap + 5*time.Minute
 )
 
-// Technicians decides when this node pages the technicians. There may be no leader, so each node
+// Reminder decides when this node pages the technicians. There may be no leader, so each node
 // judges for itself, and the nodes take turns. A node stands down only when another reports that it
 // has woken somebody, never because another ought to. The zero value is ready for concurrent use.
-type Technicians struct {
+type Reminder struct {
 	mu        sync.Mutex
-	schedule  Schedule
+	schedule  ReminderSchedule
 	call      *call
 	paged     map[string]time.Time // when this node woke a technician, by findingKey
 	now       time.Time            // of the last Update
@@ -45,7 +45,7 @@ type sighting struct {
 }
 
 // trackReturns notes which findings have come back, and forgets our earlier pages about them.
-func (t *Technicians) trackReturns(nodes []ready.Node, current []ready.Finding) {
+func (t *Reminder) trackReturns(nodes []ready.Node, current []ready.Finding) {
 	if t.sightings == nil {
 		t.sightings = map[string]*sighting{}
 	}
@@ -76,7 +76,7 @@ func (t *Technicians) trackReturns(nodes []ready.Node, current []ready.Finding) 
 }
 
 // hasPaged reports whether a node has woken a technician about a finding since its last return.
-func (t *Technicians) hasPaged(n *ready.Node, key string) bool {
+func (t *Reminder) hasPaged(n *ready.Node, key string) bool {
 	s := t.sightings[key]
 	return slices.Contains(n.Paged, key) && (s == nil || s.cleared == nil || s.cleared[n.Name])
 }
@@ -91,7 +91,7 @@ type call struct {
 }
 
 // Update takes the current facts and findings, and returns the findings that have just become due.
-func (t *Technicians) Update(f *ready.Facts, current []ready.Finding, technicians []string) (due []ready.Finding) {
+func (t *Reminder) Update(f *ready.Facts, current []ready.Finding, technicians []string) (due []ready.Finding) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.now = f.Now.Std()
@@ -153,7 +153,7 @@ func nodesAhead(f *ready.Facts) (n int) {
 }
 
 // Calls returns the page that this node has to send, if any.
-func (t *Technicians) Calls() []attention.Call {
+func (t *Reminder) Calls() []attention.Call {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.call == nil || !t.call.sending {
@@ -163,7 +163,7 @@ func (t *Technicians) Calls() []attention.Call {
 }
 
 // Woke records that a channel which wakes people has taken the page with this key.
-func (t *Technicians) Woke(key string) {
+func (t *Reminder) Woke(key string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.call == nil || t.call.Key != key {
@@ -178,7 +178,7 @@ func (t *Technicians) Woke(key string) {
 }
 
 // Paged returns the value of ready.Node.Paged.
-func (t *Technicians) Paged(now hotline.Time) []string {
+func (t *Reminder) Paged(now hotline.Time) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.paged, func(_ string, at time.Time) bool {

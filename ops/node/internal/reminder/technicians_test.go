@@ -15,7 +15,7 @@ type spans [][2]int
 // playFinding shows each node the finding during its spans, for five hours. It returns the minutes
 // in which any node has woken a technician.
 func playFinding(finding ready.Finding, seen ...spans) (minutes []int) {
-	nodes := make([]Technicians, len(seen))
+	nodes := make([]Reminder, len(seen))
 	sent := map[string]bool{}
 	for at := time.Duration(0); at < 5*time.Hour; at += 5 * time.Second {
 		minute := int(at.Minutes())
@@ -72,7 +72,7 @@ func TestReturningFindingPagesAgain(t *testing.T) {
 
 // Promise: the page about a fault ends soon after the repair, so that its incident stops ringing.
 func TestPageEndsAfterTheRepair(t *testing.T) {
-	var x Technicians
+	var x Reminder
 	f := &ready.Facts{Now: 1_800_000_000_000}
 	for _, current := range [][]ready.Finding{{ready.NoLeader.Finding("")}, nil} {
 		for range 14 {

@@ -26,9 +26,9 @@ import (
 	"example.org/hotline/ops/node/internal/group"
 )
 
-// Filter checks the tenders and receipts that come by relay or envelope. It leaves all their other
+// RetiredKeys checks the tenders and receipts that come by relay or envelope. It leaves all their other
 // faults to the leader.
-type Filter struct {
+type RetiredKeys struct {
 	Party hotline.Party // our party
 	Store *store.Store
 	Group *group.Group
@@ -48,7 +48,7 @@ func (l *limit) follows(c *hotline.Claims) bool {
 
 // CheckTender refuses a delivery under a retired key, unless its index and sequence are below those
 // of each tender under a later key.
-func (f *Filter) CheckTender(ctx context.Context, d *hotline.Delivery) error {
+func (f *RetiredKeys) CheckTender(ctx context.Context, d *hotline.Delivery) error {
 	c := &ledger.Command{Type: ledger.Receive, Statement: d.Statement, Sender: d.Sender, Tender: d.Tender}
 	sender, err := c.ParseSender()
 	tender, tenderErr := c.ParseTender()
@@ -85,7 +85,7 @@ func (f *Filter) CheckTender(ctx context.Context, d *hotline.Delivery) error {
 
 // CheckReceipt refuses a receipt under a retired key, unless we logged its statement before each
 // tender under a later key, and its index is below theirs. sent is our delivery of that statement.
-func (f *Filter) CheckReceipt(ctx context.Context, r *hotline.Receipt, st *hotline.Statement,
+func (f *RetiredKeys) CheckReceipt(ctx context.Context, r *hotline.Receipt, st *hotline.Statement,
 	sent *hotline.Delivery) error {
 	var awaited bool
 	var generation uint64
@@ -115,7 +115,7 @@ func (f *Filter) CheckReceipt(ctx context.Context, r *hotline.Receipt, st *hotli
 
 // directoriesOf returns a party's directories as our leader knows them. A node that lags might
 // still take the retired key for the one in force.
-func (f *Filter) directoriesOf(ctx context.Context, p hotline.Party) (list []*hotline.SignedDirectory, err error) {
+func (f *RetiredKeys) directoriesOf(ctx context.Context, p hotline.Party) (list []*hotline.SignedDirectory, err error) {
 	if err := f.Group.CatchUp(ctx); err != nil {
 		return nil, group.RefusalFromReplicaError(err)
 	}
@@ -143,7 +143,7 @@ func successorsOf(directories []*hotline.SignedDirectory,
 // checkLimits returns a refusal if our log holds a tender under one of the successors for which
 // within is false. It reads back from the newest entry, which ends a forgery soonest, to the
 // entries of those directories.
-func (f *Filter) checkLimits(ctx context.Context, successors []*hotline.SignedDirectory, code hotline.Code,
+func (f *RetiredKeys) checkLimits(ctx context.Context, successors []*hotline.SignedDirectory, code hotline.Code,
 	within func(*limit) bool) error {
 	if len(successors) == 0 {
 		return nil

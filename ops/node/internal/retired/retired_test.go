@@ -31,7 +31,7 @@ func TestRetiredKeyEndsAtItsSuccessor(t *testing.T) {
 		w.B.Number = 2
 		n.Publish(w.B.Directory(2).Raw)
 		n.Receive(w.B.Text(now, "XA", "under the new key"))
-		f := &Filter{Party: "XA", Store: n.Store, Group: n.Group}
+		f := &RetiredKeys{Party: "XA", Store: n.Store, Group: n.Group}
 		check := func(what string, d *hotline.Delivery, want hotline.Code) {
 			t.Helper()
 			if err := f.CheckTender(t.Context(), d); hotline.CodeOf(err) != want {

@@ -26,8 +26,8 @@ type Roster struct {
 	closed    []hotline.Party // parties without a line, because they or we have left
 }
 
-// New builds the roster of party self from the newest directory of each party.
-func New(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
+// NewRoster builds the roster of party self from the newest directory of each party.
+func NewRoster(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
 	peers, officers := map[keys.ID]endpoint.Caller{}, map[keys.ID]endpoint.Caller{}
 	r := &Roster{
 		callers: map[string]map[keys.ID]endpoint.Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},

@@ -17,10 +17,10 @@ import (
 	"example.org/hotline/ops/node/internal/endpoint"
 )
 
-// Tracker holds the roster in force, and replaces it when the documents change.
-type Tracker struct {
-	Docs  *documents.View
-	Cache *documents.Cache
+// RosterTracker holds the roster in force, and replaces it when the documents change.
+type RosterTracker struct {
+	Docs  *documents.Documents
+	Cache *documents.DocumentCache
 	// Changed is called after each change. It must not block.
 	Changed func()
 
@@ -38,19 +38,19 @@ type Tracker struct {
 }
 
 // InstallInitialRoster puts the roster of the documents folder in force.
-func (t *Tracker) InstallInitialRoster(restoredFromBackup bool) {
+func (t *RosterTracker) InstallInitialRoster(restoredFromBackup bool) {
 	t.restored = restoredFromBackup
-	r := New(t.Docs.Party, documents.NewestDirectoriesInFolder(t.Docs.Folder))
+	r := NewRoster(t.Docs.Party, documents.NewestDirectoriesInFolder(t.Docs.Folder))
 	r.removeSuspendedOfficers(t.Cache.SuspendedKeyIDs(0, nil))
 	t.installRoster(r)
 }
 
 // Get returns the roster in force.
-func (t *Tracker) Get() *Roster { return t.current.Load() }
+func (t *RosterTracker) Get() *Roster { return t.current.Load() }
 
 // installRoster puts a roster in force, after adding the nodes that AdmitUnlistedNodes has
 // admitted.
-func (t *Tracker) installRoster(r *Roster) {
+func (t *RosterTracker) installRoster(r *Roster) {
 	t.listed = r
 	if len(t.unlisted) > 0 {
 		with := *r
@@ -64,7 +64,7 @@ func (t *Tracker) installRoster(r *Roster) {
 
 // AdmitUnlistedNodes admits nodes to the group's protocol although the documents in force do not
 // list them.
-func (t *Tracker) AdmitUnlistedNodes(unlisted []hotline.Node) {
+func (t *RosterTracker) AdmitUnlistedNodes(unlisted []hotline.Node) {
 	t.mu.Lock()
 	same := slices.Equal(unlisted, t.unlisted)
 	if !same {
@@ -79,27 +79,27 @@ func (t *Tracker) AdmitUnlistedNodes(unlisted []hotline.Node) {
 
 // RebuildRoster rebuilds the roster after the ledger's documents have changed. It runs inside Apply
 // and Restore, so it must not block.
-func (t *Tracker) RebuildRoster() {
+func (t *RosterTracker) RebuildRoster() {
 	t.Cache.MarkChanged()
 	if t.rebuildFromLedger() {
 		t.Changed()
 	}
 }
 
-// CallerByKey implements endpoint.Roster.
-func (t *Tracker) CallerByKey(alpn string, key keys.Public) (endpoint.Caller, bool) {
+// CallerByKey implements endpoint.admitter.
+func (t *RosterTracker) CallerByKey(alpn string, key keys.Public) (endpoint.Caller, bool) {
 	c, ok := t.Get().callers[alpn][key.ID()]
 	return c, ok
 }
 
-// GroupNodeByName implements endpoint.Roster.
-func (t *Tracker) GroupNodeByName(name string) (hotline.Node, bool) {
+// GroupNodeByName implements endpoint.admitter.
+func (t *RosterTracker) GroupNodeByName(name string) (hotline.Node, bool) {
 	n, ok := t.Get().Nodes[name]
 	return n, ok
 }
 
-// HasNode implements endpoint.Roster.
-func (t *Tracker) HasNode(match func(hotline.Node) bool) bool {
+// HasNode implements endpoint.admitter.
+func (t *RosterTracker) HasNode(match func(hotline.Node) bool) bool {
 	r := t.Get()
 	for _, n := range r.Nodes {
 		if match(n) {
@@ -126,11 +126,11 @@ func partiesClosedByDeparture(s *ledger.State, t hotline.Time) (parties []hotlin
 // Run updates the roster when the line to a party that has left the convention must close. No
 // document announces that moment, so Run polls the clock. Before an open line closes, Run calls
 // takeLeave with its party, concurrently for all such lines, and waits.
-func (t *Tracker) Run(ctx context.Context, takeLeave func(context.Context, hotline.Party)) {
+func (t *RosterTracker) Run(ctx context.Context, takeLeave func(context.Context, hotline.Party)) {
 	t.mu.Lock()
 	t.running = true
 	t.mu.Unlock()
-	for ; ctx.Err() == nil; sleep.Second(ctx) {
+	for ; ctx.Err() == nil; sleep.SleepToSecond(ctx) {
 		var closed []hotline.Party
 		t.Docs.Store.View(func(s *ledger.State) { closed = partiesClosedByDeparture(s, t.Docs.Now()) })
 		if slices.Equal(closed, t.Get().closed) {
@@ -152,7 +152,7 @@ func (t *Tracker) Run(ctx context.Context, takeLeave func(context.Context, hotli
 
 // rebuildFromLedger builds a roster from the ledger. It returns false while the ledger has no
 // directory of ours, so that the roster from the folder stays in force.
-func (t *Tracker) rebuildFromLedger() bool {
+func (t *RosterTracker) rebuildFromLedger() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var list []*hotline.SignedDirectory
@@ -184,7 +184,7 @@ func (t *Tracker) rebuildFromLedger() bool {
 		return t.running && t.Get().NodesOf(p) != nil && !slices.Contains(t.parted, p)
 	})
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })
-	r := New(t.Docs.Party, list)
+	r := NewRoster(t.Docs.Party, list)
 	r.closed = closed
 	r.removeSuspendedOfficers(suspended)
 	// If all nodes of a group have moved, they find each other only at the new addresses. The

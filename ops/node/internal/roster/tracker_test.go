@@ -13,8 +13,8 @@ import (
 func TestGuestIsAdmittedToTheGroupAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0
-	tracker := &Tracker{Changed: func() { changes++ }}
-	tracker.installRoster(New("XA", nil))
+	tracker := &RosterTracker{Changed: func() { changes++ }}
+	tracker.installRoster(NewRoster("XA", nil))
 	unlisted := hotline.Node{Name: "XA-4"}
 	tracker.AdmitUnlistedNodes([]hotline.Node{unlisted})
 	tracker.AdmitUnlistedNodes([]hotline.Node{unlisted})

@@ -210,9 +210,9 @@ func (tl *Tailer) tailLoop(ctx context.Context, f *sensorFile) {
 		}
 		switch {
 		case err != nil:
-			sleep.For(ctx, sensorRetry)
+			sleep.Sleep(ctx, sensorRetry)
 		case !more:
-			sleep.For(ctx, sensorPoll)
+			sleep.Sleep(ctx, sensorPoll)
 		}
 	}
 }
@@ -248,7 +248,7 @@ func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.
 			if hotline.CodeOf(err) == hotline.CodeBusy {
 				f.updateAlarms(fmt.Sprintf("sensor %s: its newer hits are held back: %v", f.name, err))
 			}
-			sleep.For(ctx, sensorRetry)
+			sleep.Sleep(ctx, sensorRetry)
 		}
 	}
 	return ctx.Err() == nil

@@ -14,13 +14,13 @@ import (
 	"time"
 )
 
-// maxStep is the largest jump of the wall clock that a Clock follows without confirmation. Services
+// maxStep is the largest jump of the wall clock that a SteadyClock follows without confirmation. Services
 // such as NTP step a running clock by less.
 const maxStep = 10 * time.Second
 
-// Clock returns the wall time, but ignores a jump that monotonic time contradicts until other
+// SteadyClock returns the wall time, but ignores a jump that monotonic time contradicts until other
 // clocks confirm it. It is safe for concurrent use.
-type Clock struct {
+type SteadyClock struct {
 	read func() (wall time.Time, uptime time.Duration)
 
 	mu       sync.Mutex
@@ -31,9 +31,9 @@ type Clock struct {
 	accepted time.Duration // the sum of the confirmed jumps
 }
 
-// New returns a Clock that trusts the wall time of its first reading.
-func New(read func() (wall time.Time, uptime time.Duration)) *Clock {
-	c := &Clock{read: read}
+// NewSteadyClock returns a SteadyClock that trusts the wall time of its first reading.
+func NewSteadyClock(read func() (wall time.Time, uptime time.Duration)) *SteadyClock {
+	c := &SteadyClock{read: read}
 	c.wall, c.uptime = read()
 	return c
 }
@@ -49,20 +49,20 @@ func WallAndUptime(now func() time.Time) func() (time.Time, time.Duration) {
 }
 
 // Now returns the wall time, without any jump that is being held back.
-func (c *Clock) Now() time.Time {
+func (c *SteadyClock) Now() time.Time {
 	now, _ := c.NowAndJumps()
 	return now
 }
 
 // NowAndJumps returns Now, and the sum of the confirmed jumps that it includes.
-func (c *Clock) NowAndJumps() (now time.Time, jumped time.Duration) {
+func (c *SteadyClock) NowAndJumps() (now time.Time, jumped time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now, _ = c.readAndDetectJump()
 	return now, c.accepted
 }
 
-func (c *Clock) readAndDetectJump() (now time.Time, uptime time.Duration) {
+func (c *SteadyClock) readAndDetectJump() (now time.Time, uptime time.Duration) {
 	wall, uptime := c.read()
 	expected := c.wall.Add(uptime - c.uptime)
 	jump := wall.Sub(expected)
@@ -78,7 +78,7 @@ func (c *Clock) readAndDetectJump() (now time.Time, uptime time.Duration) {
 }
 
 // HeldJump returns the jump that is held back, or 0, and how long it has lasted.
-func (c *Clock) HeldJump() (jump, age time.Duration) {
+func (c *SteadyClock) HeldJump() (jump, age time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, uptime := c.readAndDetectJump(); c.jump != 0 {
@@ -95,7 +95,7 @@ const minAge = time.Minute
 // agree with it than with monotonic time, as they do after a virtual machine was paused.
 // otherClockOffsets holds how far each of those clocks is ahead of Now. ConfirmJump returns the
 // accepted jump, or 0.
-func (c *Clock) ConfirmJump(otherClockOffsets []time.Duration) (acceptedJump time.Duration) {
+func (c *SteadyClock) ConfirmJump(otherClockOffsets []time.Duration) (acceptedJump time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, uptime := c.readAndDetectJump(); c.jump == 0 || uptime-c.since < minAge {

@@ -18,7 +18,7 @@ func (m *machine) read() (time.Time, time.Duration) { return m.right().Add(m.off
 func TestJumpIsHeldBack(t *testing.T) {
 	for _, jump := range []time.Duration{month, -month, maxStep + time.Second} {
 		m := &machine{}
-		c := New(m.read)
+		c := NewSteadyClock(m.read)
 		for _, offset := range []time.Duration{0, jump, jump, 0} {
 			m.uptime, m.offset = m.uptime+5*time.Second, offset
 			if held, _ := c.HeldJump(); !c.Now().Equal(m.right()) || held != offset {
@@ -31,7 +31,7 @@ func TestJumpIsHeldBack(t *testing.T) {
 // Promise: the small steps of a time service are followed.
 func TestSmallStepIsFollowed(t *testing.T) {
 	m := &machine{}
-	c := New(m.read)
+	c := NewSteadyClock(m.read)
 	m.offset = 3 * time.Second
 	if want := m.right().Add(m.offset); !c.Now().Equal(want) {
 		t.Errorf("time %v, want %v", c.Now(), want)
@@ -53,7 +53,7 @@ func TestOtherClocksConfirmAJump(t *testing.T) {
 		{"a third time", time.Hour, []time.Duration{2 * month}, false},
 	} {
 		m := &machine{}
-		c := New(m.read)
+		c := NewSteadyClock(m.read)
 		m.offset = month
 		c.Now()
 		m.uptime += test.age
@@ -68,7 +68,7 @@ func TestOtherClocksConfirmAJump(t *testing.T) {
 // votes. A held jump that drifts by maxStep is still the same jump.
 func TestBordersOfAStep(t *testing.T) {
 	m := &machine{}
-	c := New(m.read)
+	c := NewSteadyClock(m.read)
 	m.offset = maxStep
 	if held, _ := c.HeldJump(); held != 0 {
 		t.Errorf("a step of %v is held back", held)
@@ -93,7 +93,7 @@ func TestBordersOfAStep(t *testing.T) {
 // machine's uptime nor an earlier jump counts towards that. Once confirmed, it is reported.
 func TestEachJumpMustLastOnItsOwn(t *testing.T) {
 	m := &machine{}
-	c := New(m.read)
+	c := NewSteadyClock(m.read)
 	m.offset = -month
 	c.Now()
 	m.uptime += time.Hour

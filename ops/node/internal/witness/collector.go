@@ -49,7 +49,7 @@ type Collector struct {
 	Now    func() hotline.Time
 	Sign   func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
 	Line   *link.Line
-	Roster *roster.Tracker
+	Roster *roster.RosterTracker
 	// MaySign fails while our log may have forked. No witness is asked then, not even for a
 	// checkpoint that is signed already: a witness that cosigned the fork would refuse the right
 	// log.
@@ -152,7 +152,7 @@ func (co *Collector) Run(ctx context.Context) {
 		co.CommitCosignedHeads(ctx)
 		if made {
 			co.askWitnesses(ctx, a.round, a.old)
-			sleep.For(ctx, checkpointPause)
+			sleep.Sleep(ctx, checkpointPause)
 			continue
 		}
 		co.retryWitnesses(ctx, a)

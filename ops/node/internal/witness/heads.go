@@ -44,7 +44,7 @@ type HeadCache struct {
 	Collector *Collector
 	Group     *group.Group
 	Keys      *keyring.Keyring
-	Docs      *documents.View
+	Docs      *documents.Documents
 
 	// refreshing is set by the one caller that is fetching a newer checkpoint, who closes it after.
 	refreshing atomic.Pointer[chan struct{}]

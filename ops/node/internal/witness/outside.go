@@ -79,7 +79,7 @@ func (o *Outside) offer(c tlog.Checkpoint, note, linesOfParties []byte) {
 		o.newest.parties = linesOfParties
 		o.keep(o.newest)
 	}
-	wake.Up(o.offered)
+	wake.Wake(o.offered)
 }
 
 func (o *Outside) isConfigured() bool { return o != nil && len(o.servers) > 0 }
@@ -105,7 +105,7 @@ func (o *Outside) Run(ctx context.Context) {
 		wg.Wait()
 		o.Kept.publish(ctx)
 		if missing {
-			sleep.For(ctx, outsidePause)
+			sleep.Sleep(ctx, outsidePause)
 			continue
 		}
 		select {

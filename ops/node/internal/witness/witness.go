@@ -52,7 +52,7 @@ const recordPause = time.Minute
 // Witness cosigns checkpoints of other parties' logs. The group commits each checkpoint before the
 // cosignature is sent, so no node of ours can later cosign a conflicting one.
 type Witness struct {
-	Docs    *documents.View
+	Docs    *documents.Documents
 	Keys    *keyring.Keyring
 	Group   *group.Group
 	Store   *store.Store

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/docfs"
 )
@@ -82,7 +82,7 @@ func (p place) subfolderOf(dir string) string {
 	return strings.TrimSuffix(dir, "/"+PublicDir)
 }
 
-func (p place) pathOf(name string) string { return view.OneLine(filepath.Join(p.name, name)) }
+func (p place) pathOf(name string) string { return prose.OneLine(filepath.Join(p.name, name)) }
 
 // Folder reads dir as one parcel, without searching below it. The parcel may be empty.
 func (s *Search) Folder(dir string) (*Parcel, error) {
@@ -205,7 +205,7 @@ func (s *Search) list(in place, dir string) (names []string, err error) {
 		return nil, fmt.Errorf("%s: %w", in.pathOf(dir), errors.Unwrap(err))
 	}
 	s.entries += len(entries)
-	if s.entries > docfs.MaxFiles {
+	if s.entries > docfs.MaxCarriedFiles {
 		return nil, docfs.TooManyFiles(in.pathOf("."))
 	}
 	for _, e := range entries {
@@ -272,7 +272,7 @@ func (s *Search) readFile(in place, name string, limit int) ([]byte, error) {
 		return nil, hotline.Refuse(hotline.CodeTooLarge, "setup reads at most %d MiB at a time, and %d MiB of drafts",
 			maxRead>>20, maxDrafts>>20)
 	}
-	data, err := docfs.ReadFile(in.FS, name, limit)
+	data, err := docfs.ReadFileIn(in.FS, name, limit)
 	s.bytes += len(data)
 	if strings.EqualFold(path.Ext(name), ".toml") {
 		s.draftBytes += len(data)

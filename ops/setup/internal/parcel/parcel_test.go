@@ -90,7 +90,7 @@ func TestSearchEndsAtItsLimits(t *testing.T) {
 	for over := range 2 {
 		room := len(clutter) - over // in files, and in bytes
 		for limit, s := range map[string]*Search{
-			"files":  {entries: docfs.MaxFiles - room},
+			"files":  {entries: docfs.MaxCarriedFiles - room},
 			"bytes":  {bytes: maxRead - room},
 			"drafts": {draftBytes: maxDrafts - room},
 		} {

@@ -20,9 +20,9 @@ import (
 // hangUpTimeout limits the wait for the exchange to confirm a CANCEL or a BYE.
 const hangUpTimeout = 2 * time.Second
 
-// Exchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the default
+// SIPExchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the default
 // domain is the host of Server.
-type Exchange struct {
+type SIPExchange struct {
 	Server    string // host and port
 	Transport string // udp, tcp or tls
 	TLS       *tls.Config
@@ -60,9 +60,9 @@ type refusedError string
 
 func (e refusedError) Error() string { return string(e) }
 
-// Refused reports whether err means that the exchange runs, but no telephone rang. A successful
+// RefusedCall reports whether err means that the exchange runs, but no telephone rang. A successful
 // Probe does not show that this is over.
-func Refused(err error) bool {
+func RefusedCall(err error) bool {
 	_, ok := errors.AsType[refusedError](err)
 	return ok
 }
@@ -76,8 +76,8 @@ type missedError struct {
 func (e missedError) Error() string { return e.cause }
 func (e missedError) Timeout() bool { return e.timedOut }
 
-// Missed reports whether err means that the exchange works, but the person did not answer.
-func Missed(err error) bool {
+// MissedCall reports whether err means that the exchange works, but the person did not answer.
+func MissedCall(err error) bool {
 	_, ok := errors.AsType[missedError](err)
 	return ok
 }
@@ -90,17 +90,17 @@ func (e progressedError) Unwrap() error { return e.error }
 // MayHaveRung reports whether a call with this result may have disturbed the person.
 func MayHaveRung(err error) bool {
 	_, progressed := errors.AsType[progressedError](err)
-	return err == nil || progressed || Missed(err)
+	return err == nil || progressed || MissedCall(err)
 }
 
 // LongestCall returns the time within which AwaitTurn and Call return.
-func (x *Exchange) LongestCall() time.Duration {
+func (x *SIPExchange) LongestCall() time.Duration {
 	return x.Timeout + x.Ring + toneLength + 2*hangUpTimeout + 2*maxTurnWait
 }
 
 // Call rings a number, and returns nil if the call was answered. The telephone shows name, which
 // must need no quoting. alarm selects the tone. The end of ctx hangs up.
-func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) error {
+func (x *SIPExchange) Call(ctx context.Context, number, name string, alarm bool) error {
 	s, err := x.dial(ctx, name)
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) er
 }
 
 // Probe returns nil if the exchange answers and accepts the login. It rings nobody.
-func (x *Exchange) Probe(ctx context.Context) error {
+func (x *SIPExchange) Probe(ctx context.Context) error {
 	s, err := x.dial(ctx, "Hotline")
 	if err != nil {
 		return err

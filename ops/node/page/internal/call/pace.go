@@ -44,13 +44,13 @@ func (t *turns) take(since time.Time, urgent bool) (wait time.Duration) {
 }
 
 // AwaitTurn returns nil when the next Call may begin.
-func (x *Exchange) AwaitTurn(ctx context.Context, urgent bool) error {
+func (x *SIPExchange) AwaitTurn(ctx context.Context, urgent bool) error {
 	for since := time.Now(); ctx.Err() == nil; {
 		wait := x.turns.take(since, urgent)
 		if wait == 0 {
 			return nil
 		}
-		sleep.For(ctx, wait)
+		sleep.Sleep(ctx, wait)
 	}
 	return ctx.Err()
 }

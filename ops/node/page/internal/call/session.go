@@ -33,7 +33,7 @@ var errSilent = fmt.Errorf("the exchange does not answer: check server, transpor
 // configured exchange, whatever host it names.
 type session struct {
 	net.Conn
-	exchange *Exchange
+	exchange *SIPExchange
 	local    netip.AddrPort
 	from     sip.FromHeader
 	id       sip.CallIDHeader
@@ -54,7 +54,7 @@ type session struct {
 }
 
 // newSession returns a session that has no connection yet. The telephone will show name.
-func (x *Exchange) newSession(name string) *session {
+func (x *SIPExchange) newSession(name string) *session {
 	s := &session{exchange: x, id: sip.CallIDHeader(rand.Text()), deadline: time.Now().Add(x.Timeout),
 		from:  sip.FromHeader{DisplayName: name, Address: x.uri(x.From)},
 		ended: make(chan struct{}), transactions: map[string]*sip.ClientTx{}}
@@ -62,7 +62,7 @@ func (x *Exchange) newSession(name string) *session {
 	return s
 }
 
-func (x *Exchange) dial(ctx context.Context, name string) (s *session, err error) {
+func (x *SIPExchange) dial(ctx context.Context, name string) (s *session, err error) {
 	s = x.newSession(name)
 	d := &net.Dialer{Deadline: s.deadline}
 	if x.Transport == "tls" {
@@ -81,7 +81,7 @@ func (x *Exchange) dial(ctx context.Context, name string) (s *session, err error
 
 func (s *session) startReading() {
 	s.wg.Go(func() {
-		s.err = contain.Panic(s.readLoop)
+		s.err = contain.ContainPanic(s.readLoop)
 		close(s.ended)
 	})
 }
@@ -239,7 +239,7 @@ func (s *session) contact() *sip.ContactHeader {
 	return c
 }
 
-func (x *Exchange) uri(number string) sip.Uri {
+func (x *SIPExchange) uri(number string) sip.Uri {
 	user, domain, ok := strings.Cut(number, "@")
 	if !ok {
 		domain, _, _ = net.SplitHostPort(x.Server) // the configuration has been validated
@@ -249,7 +249,7 @@ func (x *Exchange) uri(number string) sip.Uri {
 
 // withPort adds an unusual port to a request's target at the exchange, which might otherwise take
 // it for another server on its host. From and To may have none (RFC 3261, section 19.1.1).
-func (x *Exchange) withPort(target sip.Uri) sip.Uri {
+func (x *SIPExchange) withPort(target sip.Uri) sip.Uri {
 	usual := "5060"
 	if x.Transport == "tls" {
 		usual = "5061"

@@ -10,8 +10,9 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/sign"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -19,8 +20,8 @@ import (
 type offer struct {
 	kind       ActKind
 	peer       hotline.Party
-	statements []statement   // to acknowledge
-	drafts     []*view.Draft // to release: one, or those of a flood
+	statements []statement      // to acknowledge
+	drafts     []*history.Draft // to release: one, or those of a flood
 	// These name the draft, or the statement and the case to which the director is called.
 	subject   hotline.ID
 	in        *hotline.CaseID
@@ -136,7 +137,7 @@ func (d *deed) sayTelephoned(ctx context.Context) (*screen, error) {
 }
 
 func (d *deed) callDirector(ctx context.Context) (*screen, error) {
-	b, err := d.state.Signer().Note(ctx, sign.NewNote{Case: *d.in, Status: d.status, Act: hotline.NoteCalls})
+	b, err := d.state.Signer().Note(ctx, officer.NewNote{Case: *d.in, Status: d.status, Act: hotline.NoteCalls})
 	d.note(d.peer, d.subject.String(), err)
 	next := &screen{notice: say("notes.called"), call: []hotline.Party{d.state.Party()}}
 	if b != nil && b.Call != nil {

@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -23,9 +23,9 @@ const (
 type caseAddresses struct {
 	status   hotline.Status
 	listings []indicators.Listing
-	others   elsewhere.Result // the other attacks that list them
-	withheld bool             // some are above the label
-	unread   bool             // some or all could not be read
+	others   cases.Elsewhere // the other attacks that list them
+	withheld bool            // some are above the label
+	unread   bool            // some or all could not be read
 }
 
 // readAddresses returns those of a case, or nil outside a case.
@@ -40,17 +40,17 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 		return &caseAddresses{unread: true}
 	}
 	isAbove := func(l indicators.Listing) bool { return !s.mayShow(l.TLP) }
-	all := elsewhere.WithLists(c.File, c.Addresses)
+	all := cases.ListingsWithLists(c.File, c.Addresses)
 	a := &caseAddresses{status: c.Status, listings: slices.DeleteFunc(slices.Clone(all), isAbove), unread: c.AddressesCut}
 	a.withheld = len(a.listings) < len(all)
 
 	// Advice to keep an address blocked would tell that a stricter attack lists it. So such attacks
 	// are not compared, and the advice says that some were not.
-	others := elsewhere.Others(c.ID, c.Status, state.Attacks)
+	others := cases.OtherAttacks(c.ID, c.Status, state.Attacks)
 	compared := slices.DeleteFunc(slices.Clone(others), func(x view.Attack) bool {
 		return !s.mayShow(x.TLP) || x.Listings != nil && slices.ContainsFunc(x.Listings.Addresses(), isAbove)
 	})
-	a.others = elsewhere.Of(c.ID, c.Status, a.listings, compared, state.UnreadCases)
+	a.others = cases.ElsewhereOf(c.ID, c.Status, a.listings, compared, state.UnreadCases)
 	a.others.Incomplete = a.others.Incomplete || len(compared) < len(others) || a.withheld || !state.AttacksRead
 	return a
 }

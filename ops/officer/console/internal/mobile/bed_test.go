@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -227,10 +228,10 @@ func (*fakeDesk) Card(_ *codebook.Book, t *view.Task) Card {
 }
 
 func (*fakeDesk) LayOut(_ *codebook.Book, _ *hotline.Statement, body hotline.Body) Reading {
-	return Reading{Words: view.TextOf(body)}
+	return Reading{Words: history.TextOf(body)}
 }
 
-func (d *fakeDesk) Review(_ context.Context, b *codebook.Book, draft *view.Draft) *DraftReview {
+func (d *fakeDesk) Review(_ context.Context, b *codebook.Book, draft *history.Draft) *DraftReview {
 	return &DraftReview{Readings: []Reading{d.LayOut(b, draft.Statement, draft.Body)}, SigningReview: new(d.review),
 		Act: d.state.PrepareRelease(draft)}
 }

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -53,7 +54,7 @@ func (b *Board) AddItems(l *worklist.List, status *session.CachedStatus) {
 	b.More, b.UnreadCases = l.More, l.UnreadCases
 	b.Incomplete = b.Incomplete || l.Pending || len(l.Unread) > 0
 	for _, it := range slices.Concat(l.Items, l.InRows, lineItems(status.Status)) {
-		if it.Rings || it.Kind == worklist.Attack || it.Kind == worklist.MarkedCase || it.IsFinding() {
+		if it.Rings || it.Kind == worklist.AttackItem || it.Kind == worklist.MarkedCaseItem || it.IsFinding() {
 			continue
 		}
 		e := entry{Item: it}
@@ -69,9 +70,9 @@ func (b *Board) AddItems(l *worklist.List, status *session.CachedStatus) {
 // but a desk shows them with its lines, so the list of what is open lacks them.
 func lineItems(status *desk.StatusView) (items []worklist.Item) {
 	for _, x := range view.AttentionFromStatus(status).Items {
-		if view.WhoOwes(x.Duty.Class) == view.Line && x.Duty.Overdue {
+		if history.WhoOwes(x.Duty.Class) == history.OnTheLine && x.Duty.Overdue {
 			t := &view.Task{DutyView: x.Duty, Count: x.Count, Late: x.Overdue, Item: x}
-			items = append(items, worklist.Item{Kind: worklist.Task, Section: worklist.Waiting, Task: t})
+			items = append(items, worklist.Item{Kind: worklist.TaskItem, Section: worklist.WaitingSection, Task: t})
 		}
 	}
 	return items
@@ -85,7 +86,7 @@ func headingOf(e *entry, l *worklist.List, ladder *hotline.Ladder) heading {
 		return headingOfNotice(e, l.Officer)
 	}
 	isNamed := slices.Contains(t.Item.Who, l.Officer)
-	isOwn := e.Section == worklist.Ours || e.Section == worklist.Later
+	isOwn := e.Section == worklist.OursSection || e.Section == worklist.LaterSection
 	isSetback := isNamed && (t.Item.Step == desk.StepLook || t.Item.Step == desk.StepTelephone)
 	isUrgent := t.Urgency().IsUrgent()
 	switch {
@@ -97,7 +98,7 @@ func headingOf(e *entry, l *worklist.List, ladder *hotline.Ladder) heading {
 		return forColleague
 	case isUrgent && (t.Overdue || isSetback):
 		return whyPaged
-	case isOwn && (isUrgent || t.Stop) && (t.Class != 0 || e.Kind == worklist.Business):
+	case isOwn && (isUrgent || t.Stop) && (t.Class != 0 || e.Kind == worklist.BusinessItem):
 		return ourTurn
 	case e.Follows:
 		return unlisted
@@ -114,7 +115,7 @@ func headingOfNotice(e *entry, officer string) heading {
 	switch {
 	case isNamed && e.Notice.Duty.Urgency().IsUrgent():
 		return whyPaged
-	case isNamed, e.Section == worklist.Ours:
+	case isNamed, e.Section == worklist.OursSection:
 		return owed
 	}
 	return unlisted

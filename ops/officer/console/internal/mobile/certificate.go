@@ -12,10 +12,10 @@ import (
 	"slices"
 	"time"
 
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/keypair"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 const (
@@ -32,7 +32,7 @@ func (p *port) loadCertificate() (*tls.Certificate, error) {
 	if err := errors.Join(chainErr, keyErr); err != nil {
 		return nil, err
 	}
-	pair, err := keypair.Parse(chain, key)
+	pair, err := keypair.KeyPair(chain, key)
 	if err != nil {
 		return nil, fmt.Errorf("%w: put the certificate and its issuer into %s, and its unencrypted key into %s",
 			err, p.config.certificate, p.config.key)
@@ -49,7 +49,7 @@ func (p *port) loadCertificate() (*tls.Certificate, error) {
 
 // readPEM also takes a file that an editor of Windows has saved, as after joining a chain by hand.
 func readPEM(path string) ([]byte, error) {
-	text, err := ceremony.ReadFile(path, maxPEMBytes)
+	text, err := chain.ReadFile(path, maxPEMBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -25,7 +26,7 @@ type Desk interface {
 	// LayOut arranges a statement as the desk does before an acknowledgement.
 	LayOut(*codebook.Book, *hotline.Statement, hotline.Body) Reading
 	// Review arranges a draft as the desk does before its release.
-	Review(context.Context, *codebook.Book, *view.Draft) *DraftReview
+	Review(context.Context, *codebook.Book, *history.Draft) *DraftReview
 	// ReviewFlood is Review for all drafts of a flood. It leaves out the table itself.
 	ReviewFlood(*codebook.Book, *flood.Table) *DraftReview
 	// Addresses returns the lists that the page of a case has for some listings.
@@ -61,7 +62,7 @@ type Card struct {
 	Headline string // of the statement, if Heading says something else
 	Words    string // the first words of the statement
 	Lines    []string
-	Business []business.Line // such as the count of a vote
+	Business []business.BusinessLine // such as the count of a vote
 	Advice   string
 
 	Retracted, Corrected bool

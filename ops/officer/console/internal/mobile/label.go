@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // mayShow reports whether the ministry lets content with this label onto a telephone. The labels
@@ -66,7 +66,7 @@ func (s *Site) read(ctx context.Context, state *State, id hotline.ID) (statement
 	if st == nil {
 		return statement{}, nil, err
 	}
-	unreadable := err != nil || body == nil || st.Carried() != nil && view.FactsOf(body) == nil ||
+	unreadable := err != nil || body == nil || st.Carried() != nil && history.FactsOf(body) == nil ||
 		state.Profile().Verify(st) != nil
 	label, err := desk.LabelOf(st, func(id hotline.ID) (*hotline.Statement, error) {
 		_, subject, err := state.Connection().Find(ctx, id.String())

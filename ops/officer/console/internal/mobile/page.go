@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -205,7 +206,7 @@ func (s *Site) addStatements(p *page, f *view.Formatter, state *State, x *screen
 	isCorrection := x.task != nil && x.task.Correction != nil && x.task.Class == hotline.DutyAcknowledge
 	if isCorrection && x.statements != nil && x.statements[0].withheld == nil && s.mayShow(x.task.TLP()) {
 		words := x.task.Correction.Main
-		reading := Reading{Words: view.TextOf(words.Body), Language: view.LanguageOf(words.Body)}
+		reading := Reading{Words: history.TextOf(words.Body), Language: history.LanguageOf(words.Body)}
 		p.Correction = new(s.newShownStatement(f, state, reading, words.TLP, x.background))
 	}
 }

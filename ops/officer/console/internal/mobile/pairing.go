@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // maxName limits the name of a telephone, in columns.
@@ -71,7 +71,7 @@ func (s *Site) BeginPairing(name string, keep []string) error {
 	}); err != nil {
 		return err
 	}
-	s.access.newCode(view.Cut(view.OneLine(strings.TrimSpace(name)), maxName))
+	s.access.newCode(prose.Cut(prose.OneLine(strings.TrimSpace(name)), maxName))
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -56,13 +57,13 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 	}
 	f := s.desk.Formatter(c.book.Language())
 	flood, err := flood.FindRelease(ctx, c.state.Session.Session, f, t.Subject.String())
-	var drafts []*view.Draft
+	var drafts []*history.Draft
 	if flood != nil {
 		for _, l := range flood.Lines {
 			drafts = append(drafts, flood.Drafts(l)...)
 		}
 	} else if err == nil {
-		drafts = make([]*view.Draft, 1)
+		drafts = make([]*history.Draft, 1)
 		drafts[0], err = c.state.Reader().Draft(ctx, t.Subject.String())
 	}
 	if err != nil {
@@ -113,7 +114,7 @@ func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*s
 		return again, nil
 	}
 	isNew := func(caution officer.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
-	isSame := func(a, b *view.Draft) bool { return a.Statement.ID == b.Statement.ID }
+	isSame := func(a, b *history.Draft) bool { return a.Statement.ID == b.Statement.ID }
 	hasOtherDrafts := !slices.EqualFunc(again.offers[0].drafts, d.drafts, isSame)
 	isChanged := hasOtherDrafts || slices.ContainsFunc(again.draft.Cautions, isNew)
 

@@ -25,7 +25,7 @@ func (b *bed) goTo(from *screen, key string) *screen {
 
 // situationsOf returns the situations of XA in some attacks.
 func situationsOf(rows ...view.Attack) []*situation.Situation {
-	return situation.Of(worklist.New(new(view.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
+	return situation.Of(worklist.NewList(new(view.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
 }
 
 // Promise: the site opens at an alarm that it can answer, unless that would hide a more urgent one.

@@ -7,6 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -34,7 +36,7 @@ func (w *rowWriter) whatToDo(x *screen, p *page) string {
 		return w.whatToDoAbout(x)
 	case x.attack != "":
 		_, s := w.board.findAttack(x.attack)
-		if s != nil && (s.Section == worklist.Ours || p.Attack.Text == nil) {
+		if s != nil && (s.Section == worklist.OursSection || p.Attack.Text == nil) {
 			return f.Text("mobile.do-desk")
 		}
 		return f.Text("mobile.do-attack")
@@ -59,7 +61,7 @@ func (w *rowWriter) whatToDoAbout(x *screen) string {
 	case x.has(telephoned):
 		return f.Text("mobile.do-call", "party", f.PartyName(t.Peer))
 	case call != nil && call.By != w.state.Self.Name:
-		return f.Text("mobile.do-director", "officer", view.OneLine(call.By))
+		return f.Text("mobile.do-director", "officer", prose.OneLine(call.By))
 	case whom != nil:
 		return f.Text("mobile.do-reach", "officers", f.List(whom))
 	case awaitsPeer(t):
@@ -75,7 +77,7 @@ func (x *screen) has(kind ActKind) bool {
 
 // awaitsPeer reports whether the next step of a task is another state's.
 func awaitsPeer(t *view.Task) bool {
-	isTheirs := t.Item.Step == desk.StepWait || t.Item.TakenBy != "" || t.Class != 0 && view.WhoOwes(t.Class) != view.Ours
+	isTheirs := t.Item.Step == desk.StepWait || t.Item.TakenBy != "" || t.Class != 0 && history.WhoOwes(t.Class) != history.OwedByUs
 	return isTheirs && t.Peer != "" && t.Action == 0 && !t.ToCarry
 }
 
@@ -116,7 +118,7 @@ func (w *rowWriter) stillToDo(ctx context.Context, t *view.Task, statements []st
 			in := st.InCase()
 			return e.Task.Subject == st.id || in != nil && e.Case != nil && *in == *e.Case
 		}
-		isOurs := e.Task != nil && e.Section != worklist.Waiting && !e.Follows && e.Task.Item.Cause != desk.CauseDirector
+		isOurs := e.Task != nil && e.Section != worklist.WaitingSection && !e.Follows && e.Task.Item.Cause != desk.CauseDirector
 		switch {
 		case !isOurs || !slices.ContainsFunc(statements, isAbout):
 		case len(still.Tasks) == maxStill:

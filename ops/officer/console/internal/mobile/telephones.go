@@ -13,9 +13,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 const (
@@ -168,7 +168,7 @@ var errNotOurList = sync.OnceValue(func() error {
 // read returns the list. After an error that is empty. It takes no lock, because the file is
 // replaced at once, and a slow token must not hold up the desk's pages.
 func (f *telephoneFile) read() (List, error) {
-	text, err := ceremony.ReadFile(f.path, maxListBytes)
+	text, err := chain.ReadFile(f.path, maxListBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return List{}, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -251,7 +252,7 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 		x.Who = r.Translate("step-role", "role",
 			r.Word(codebook.Roles, string(hotline.Liaison))+words.DutySeatSuffix(a.Duty.Seat))
 	case "release":
-		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d view.Draft) bool { return d.Statement.ID == a.About })]
+		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d history.Draft) bool { return d.Statement.ID == a.About })]
 		x.Text = words.Headline(&d.Whole().Header, nil, i.Party())
 		x.Button.Link = web.Link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.Translate("release")}
 		x.Who = r.Translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))

@@ -9,9 +9,10 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -42,11 +43,11 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *traffi
 		}
 		e = c.Entries[0]
 	}
-	facts := cmp.Or(view.IncidentFactsOf(e.Body), new(hotline.Facts))
+	facts := cmp.Or(history.IncidentFactsOf(e.Body), new(hotline.Facts))
 	known := i.CurrentStatus()
-	others := elsewhere.Of(c.ID, c.Status, c.Addresses, known.Attacks, known.UnreadCases)
+	others := cases.ElsewhereOf(c.ID, c.Status, c.Addresses, known.Attacks, known.UnreadCases)
 	others.Incomplete = others.Incomplete || !known.AttacksRead
-	s := &trafficSummary{Entry: e, Omitted: view.TrafficOf(e.Body).Omitted, Ticket: facts.Ticket,
+	s := &trafficSummary{Entry: e, Omitted: history.TrafficOf(e.Body).Omitted, Ticket: facts.Ticket,
 		Truncated: c.AddressesCut, Advice: others.Advice(r.Formatter(), c.Addresses)}
 	for _, a := range others.Attacks {
 		s.Elsewhere = append(s.Elsewhere, r.NewSharedAttack(i, a))
@@ -124,7 +125,7 @@ func newestSources(r *web.Request, f *casefile.File, all []listedValue) truncate
 	}
 	named := casefile.Listed(round.Body)
 	values := slices.DeleteFunc(slices.Clone(all), func(v listedValue) bool { return !slices.Contains(named, v.Text) })
-	size := sources.Count(r.Book, view.TrafficOf(round.Body))
+	size := sources.SourceCountText(r.Book, history.TrafficOf(round.Body))
 	return newTruncatedList(r.Translate("round-newest")+" · "+size, values)
 }
 
@@ -156,7 +157,7 @@ func (s *trafficSummary) addFormats(i *session.Session, c *view.Case) {
 		add(indicators.CSV, "?case")
 	}
 	if x := c.File.Find(e.ID); x == nil || c.File.Withdrawal(x) != nil ||
-		view.IncidentFactsOf(e.Body) == nil || len(view.TrafficOf(e.Body).Rows) == 0 {
+		history.IncidentFactsOf(e.Body) == nil || len(history.TrafficOf(e.Body).Rows) == 0 {
 		return
 	}
 	add(indicators.XARF, "") // If the label or a missing setting forbids it, the download says so.

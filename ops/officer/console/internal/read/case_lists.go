@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -45,17 +46,17 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	if samples != nil {
 		sample := f.Find(samples[0].Of)
 		if x = sources.RoundAfter(f, sample); x == nil {
-			return &sourceLists{Size: sources.Count(r.Book, view.TrafficOf(sample.Body)),
+			return &sourceLists{Size: sources.SourceCountText(r.Book, history.TrafficOf(sample.Body)),
 				Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
 		}
 	}
 	if x == nil {
 		return nil
 	}
-	t, round := view.TrafficOf(x.Body), &unlistedRound{At: sources.LastSeen(f, x)}
+	t, round := history.TrafficOf(x.Body), &unlistedRound{At: sources.LastTraffic(f, x)}
 	if t.Omitted == 0 {
 		round.Sources = casefile.Listed(x.Body)
 		round.Path = "/export/" + i.Name + "/" + x.ID.String() + "/" + indicators.CSV + "?round"
 	}
-	return &sourceLists{Size: sources.Count(r.Book, t), Round: round, Older: lists}
+	return &sourceLists{Size: sources.SourceCountText(r.Book, t), Round: round, Older: lists}
 }

@@ -76,8 +76,8 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	chosen = max(0, chosen)
 	about := subjects[chosen]
 	var change unsent.Change // Add has no short form.
-	if unsent.ChangeNamed(r.FormValue("change")) == unsent.Correct {
-		change = unsent.Correct
+	if unsent.ChangeNamed(r.FormValue("change")) == unsent.CorrectForm {
+		change = unsent.CorrectForm
 	}
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
 		Back: i.CaseURL(c.ID), Title: codebook.Sentence(r.KindName(kind))}
@@ -96,7 +96,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		}
 	}
 	asked := form.Answers{schema.Language: {string(r.Language())}}
-	if change == unsent.Correct {
+	if change == unsent.CorrectForm {
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
 	}
 	g, err := i.GuideTo(r.Context(), form.Of(kind), about.ID.String(), asked)
@@ -104,7 +104,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 		return nil, err
 	}
 	var stored form.Answers
-	if u := r.Site.Unsent.FindSavedVersion(&unsent.Form{Instrument: i.Name, Kind: kind.String(),
+	if u := r.Site.Unsent.FindSavedVersion(&unsent.UnsentForm{Instrument: i.Name, Kind: kind.String(),
 		About: about.ID.String(), Change: change}); u != nil {
 		stored, f.Text = u.Answers, u.TypedText()
 	}
@@ -112,7 +112,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	if label := web.NarrowLabel(stored.Text(schema.TLP)); label < f.TLP {
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
-	if change == unsent.Correct {
+	if change == unsent.CorrectForm {
 		f.addCorrection(r, g, stored, c)
 	}
 	for _, name := range []string{schema.State, schema.Precedence, schema.Reason, schema.Releaser} {

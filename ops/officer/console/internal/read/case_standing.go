@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/situation"
@@ -101,12 +102,12 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 // own for all that is owed in this case, and for its votes.
 func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*situationRow) {
 	status := i.CurrentStatus()
-	l := worklist.New(new(view.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
+	l := worklist.NewList(new(view.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
 	if status.Status != nil {
 		l = status.OpenItems(r.Site.Now())
 	}
 	l = l.Without(func(it worklist.Item) bool {
-		isCall := it.Kind == worklist.Business && it.Task.Header.Kind == hotline.KindConsult
+		isCall := it.Kind == worklist.BusinessItem && it.Task.Header.Kind == hotline.KindConsult
 		return it.Case == nil || *it.Case == p.ID && !isCall
 	})
 	layout := newSituationLayout(r, i, l)
@@ -191,7 +192,7 @@ func (p threadOfCase) stoppedButtons(r *web.Request, i *session.Session) (list [
 		return a.Other != i.Party() || a.Report != nil || !a.GoesOn() || a.Movers == nil
 	})
 	for _, a := range ours {
-		isDrafted := slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
+		isDrafted := slices.ContainsFunc(p.Drafts, func(d history.Draft) bool {
 			h := &d.Whole().Header
 			return h.Kind == hotline.KindReply && a.OwesReply() && *h.Re == a.Stop.ID
 		})
@@ -213,7 +214,7 @@ func (p threadOfCase) offerRequest(r *web.Request, i *session.Session, a *casefi
 		b.AskOrigin = askOriginLink(r, i, a)
 		b.AskOrigin.ID = "ask-origin"
 	}
-	isDrafted := slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
+	isDrafted := slices.ContainsFunc(p.Drafts, func(d history.Draft) bool {
 		return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, a.Other)
 	})
 	if a.Report != nil || a.Stop != nil && !a.Stop.Concluded() || isDrafted {

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -31,7 +32,7 @@ type receivedWarning struct {
 func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *receivedWarning {
 	for _, a := range c.Attacks {
 		for _, x := range slices.Backward(a.Lists) {
-			if facts := view.FactsOf(x.Body); facts != nil && casefile.IsReport(x.Kind) && a.Victim == self && a.GoesOn() {
+			if facts := history.FactsOf(x.Body); facts != nil && casefile.IsReport(x.Kind) && a.Victim == self && a.GoesOn() {
 				return &receivedWarning{r.Formatter().TranslateCodes("advice", facts.Advice)}
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
-	"example.org/hotline/ops/officer/view"
 )
 
 const (
@@ -87,7 +87,7 @@ func casesView(r *web.Request) (*web.Response, error) {
 func floodsOf(r *web.Request, all, page []caseLine) map[hotline.CaseID]hotline.Time {
 	began := map[hotline.CaseID]hotline.Time{}
 	for _, i := range r.Sessions() {
-		var opened []sources.Opened
+		var opened []sources.OpenedCase
 		for _, c := range all {
 			if c.in != i || c.File.Batch(i.Party()).Issued == 0 {
 				continue
@@ -99,7 +99,7 @@ func floodsOf(r *web.Request, all, page []caseLine) map[hotline.CaseID]hotline.T
 					body = request.Body
 				}
 			}
-			opened = append(opened, sources.Opened{File: c.File, Body: body, Title: view.TitleOf(body)})
+			opened = append(opened, sources.OpenedCase{File: c.File, Body: body, Title: history.TitleOf(body)})
 		}
 		maps.Copy(began, sources.Floods(opened, i.Party()))
 	}

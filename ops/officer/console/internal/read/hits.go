@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/sensor/hitrules"
 )
 
@@ -110,7 +110,7 @@ func hitsView(r *web.Request) (*web.Response, error) {
 		d.News = r.Translate("hits-dismissed", "count", strconv.FormatUint(n, 10))
 	}
 	hits = slices.DeleteFunc(officer.FilterHits(hits, f.Words), func(h hotline.Hit) bool {
-		return f.Rule != "" && hitrules.Text(&h) != f.Rule
+		return f.Rule != "" && hitrules.RulesOfHit(&h) != f.Rule
 	})
 	d.addTabs(r, hits)
 	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
@@ -152,7 +152,7 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 	adopted := i.Log().AdoptedHits(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
-		g := hitGroup{Rule: hitrules.Text(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
+		g := hitGroup{Rule: hitrules.RulesOfHit(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
 			Direction: r.TranslateFormText("hits-" + tabForHit(first)), Selectable: d.MayDismiss, FirstKey: first.Key}
 		if tabForHit(first) == "other" {
 			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))
@@ -177,7 +177,7 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 
 // actionsForHit returns what this officer can do about a hit. inquiryDraft is the drafted inquiry
 // about it, or nil. Only the first hit of a group can have a main button.
-func actionsForHit(r *web.Request, i *session.Session, h *hotline.Hit, inquiryDraft *view.Draft,
+func actionsForHit(r *web.Request, i *session.Session, h *hotline.Hit, inquiryDraft *history.Draft,
 	isFirst bool) (list []web.HitStep) {
 	if inquiryDraft != nil {
 		return []web.HitStep{{Label: r.Translate("hits-asked", "officer",

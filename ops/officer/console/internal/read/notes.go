@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -167,8 +166,8 @@ func handleNote(r *web.Request, i *session.Session) (*web.Response, error) {
 	return web.Redirect(i.CaseURL(n.Case) + "#notes"), nil
 }
 
-func postedNote(r *web.Request) (n sign.NewNote, err error) {
-	n = sign.NewNote{Act: noteActs[r.PostFormValue("do")].act, Owner: r.PostFormValue("owner"),
+func postedNote(r *web.Request) (n officer.NewNote, err error) {
+	n = officer.NewNote{Act: noteActs[r.PostFormValue("do")].act, Owner: r.PostFormValue("owner"),
 		Status: hotline.StatusByName(r.PostFormValue("status")), Text: officer.Typed(r.PostFormValue("note"))}
 	if n.Case, err = r.CaseFromURL(); err == nil && n.Act == hotline.NoteEndsCall {
 		n.Call, err = strict.ID(r.PostFormValue("call"))
@@ -181,7 +180,7 @@ func postedNote(r *web.Request) (n sign.NewNote, err error) {
 
 // renderHeldNote shows a note on a page of its own, so that its text survives even if our group is
 // unreachable.
-func renderHeldNote(r *web.Request, i *session.Session, n *sign.NewNote, failure *fault.Failure) *web.Response {
+func renderHeldNote(r *web.Request, i *session.Session, n *officer.NewNote, failure *fault.Failure) *web.Response {
 	h := &heldNote{Form: newNoteForm(i, n.Case, n.Status), Do: r.PostFormValue("do"), Owner: n.Owner,
 		Call: r.PostFormValue("call"), Text: r.PostFormValue("note"), Back: i.CaseURL(n.Case),
 		Passphrase: r.NewPassphrase(i), Failure: failure}

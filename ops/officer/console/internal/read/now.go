@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -116,23 +117,23 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	for _, err := range l.Unread {
 		n.Unread = append(n.Unread, fault.Explain(err))
 	}
-	board, layout := situation.New(l), newSituationLayout(r, i, l)
-	for _, s := range board.Situations {
+	situations, layout := situation.New(l), newSituationLayout(r, i, l)
+	for _, s := range situations.Situations {
 		n.addSituation(layout.row(s))
 	}
-	for _, it := range board.Rest.Items {
+	for _, it := range situations.Rest.Items {
 		switch {
 		case it.Rings:
 		case it.Follows: // the page of its case lists all reports
-		case it.Kind == worklist.Amendment, it.IsFinding() && it.Section != worklist.Ours: // addGroup shows them in full
+		case it.Kind == worklist.AmendmentItem, it.IsFinding() && it.Section != worklist.OursSection: // addGroup shows them in full
 		case it.Task != nil:
 			n.addTask(r, it.Section, newTask(r, i, *it.Task))
-		case it.Kind == worklist.MarkedCase:
+		case it.Kind == worklist.MarkedCaseItem:
 			n.Marked.Rows = append(n.Marked.Rows, newMarkedRow(r, i, &it))
-		case it.Kind == worklist.UnsentList:
+		case it.Kind == worklist.UnsentListItem:
 			n.UnsentLists = append(n.UnsentLists, unsentList{Status: it.Status, Text: it.Name(r.Formatter()),
 				Path: "/flood/" + i.Name + "/unsent/" + it.Unsent.Name, IsStuck: it.Unsent.Err != nil})
-		case it.Kind == worklist.Hits && l.MayTriage:
+		case it.Kind == worklist.HitsItem && l.MayTriage:
 			n.addHits(r, i, p, it.Notice.Count)
 		default:
 			list := n.listOf(it.Section)
@@ -144,11 +145,11 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 func (n *nowPage) addSituation(row *situationRow) {
 	row.Awaited = "" // each line says whose turn it is
 	switch row.Section {
-	case worklist.Ours:
+	case worklist.OursSection:
 		n.OurSituations.add(row)
-	case worklist.Colleague:
+	case worklist.ColleagueSection:
 		n.ForColleagues.add(row)
-	case worklist.Later:
+	case worklist.LaterSection:
 		n.LaterSituations.add(row)
 	default:
 		n.Awaited.add(row)
@@ -157,13 +158,13 @@ func (n *nowPage) addSituation(row *situationRow) {
 
 func (n *nowPage) listOf(s worklist.Section) *taskList {
 	switch s {
-	case worklist.Alarm:
+	case worklist.AlarmSection:
 		return &n.Alarms
-	case worklist.Ours:
+	case worklist.OursSection:
 		return &n.Tasks
-	case worklist.Colleague:
+	case worklist.ColleagueSection:
 		return &n.Colleagues
-	case worklist.Later:
+	case worklist.LaterSection:
 		return &n.Later
 	}
 	return &n.Waits
@@ -171,7 +172,7 @@ func (n *nowPage) listOf(s worklist.Section) *taskList {
 
 func (n *nowPage) addTask(r *web.Request, s worklist.Section, t task) {
 	row := newTaskRow(t)
-	if s == worklist.Colleague || s == worklist.Waiting {
+	if s == worklist.ColleagueSection || s == worklist.WaitingSection {
 		row = newWaitRow(r, t)
 	}
 	row.section = s
@@ -266,8 +267,8 @@ func (n *nowPage) addGroup(r *web.Request, i *session.Session, p *session.Cached
 }
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
-func newTriageHit(r *web.Request, i *session.Session, h *hotline.Hit, asked *view.Draft) triageHit {
-	w := triageHit{Instrument: i.Name, Hit: h, Rules: hitrules.Text(h), At: hotline.Time(h.Last), Ends: cmp.Or(h.From...)}
+func newTriageHit(r *web.Request, i *session.Session, h *hotline.Hit, asked *history.Draft) triageHit {
+	w := triageHit{Instrument: i.Name, Hit: h, Rules: hitrules.RulesOfHit(h), At: hotline.Time(h.Last), Ends: cmp.Or(h.From...)}
 	if len(h.To) > 0 {
 		w.Ends += " → " + h.To[0]
 	}

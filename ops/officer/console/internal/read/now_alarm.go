@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -90,7 +92,7 @@ func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alar
 func newFloodAlarmCard(i *session.Session, t task, flood *view.AttackCard, isFirst bool) alarmCard {
 	first := &flood.Rows[0]
 	c := alarmCard{task: t, IsFirst: isFirst, flood: flood, ID: fmt.Sprintf("answers-%s-%s", i.Name, t.Subject)}
-	c.Title = view.TitleOf(first.Body)
+	c.Title = history.TitleOf(first.Body)
 	c.TLP = hotline.StrictestTLP(t.TLP, first.TLP)
 	c.Also = taskList{ID: c.ID + "-also", Rows: []taskRow{newTaskRow(t)}}
 	return c
@@ -207,7 +209,7 @@ func (c *alarmCard) addContent(r *web.Request, i *session.Session) {
 // addFacts adds what only the large card shows.
 func (c *alarmCard) addFacts(r *web.Request) {
 	c.addTraffic(r, maxTrafficRows)
-	if f := view.IncidentFactsOf(c.Body); f != nil {
+	if f := history.IncidentFactsOf(c.Body); f != nil {
 		c.Advice = r.Formatter().TranslateCodes("advice", f.Advice)
 		c.Taken = r.Formatter().TranslateCodes("taken", f.Taken)
 		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
@@ -225,9 +227,9 @@ func (c *alarmCard) addFacts(r *web.Request) {
 }
 
 func (c *alarmCard) addTraffic(r *web.Request, rows int) {
-	c.Traffic = web.StrikeWrong(view.NewTrafficTable(view.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
+	c.Traffic = web.StrikeWrong(view.NewTrafficTable(history.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
 	if c.Wrong == nil { // struck rows stay in sight
-		c.Traffic.Summary = sources.Summary(r.Book, c.Body)
+		c.Traffic.Summary = sources.FloodSummary(r.Book, c.Body)
 	}
 }
 
@@ -258,7 +260,7 @@ func nextRungs(a *session.Alarm) []desk.RungView {
 	list := []desk.RungView{*a.Next}
 	if l := a.In.CurrentStatus().Ladder; l != nil && a.Class == hotline.DutyAcknowledge && a.Seat == 0 &&
 		a.Status == hotline.Actual {
-		for _, rung := range view.Rungs(l, a.Opened, a.Deadline) {
+		for _, rung := range profile.Rungs(l, a.Opened, a.Deadline) {
 			if rung.Due > a.Next.Due && rung.Office != a.Next.Office {
 				list = append(list, rung)
 			}
@@ -297,7 +299,7 @@ func (c *alarmCard) foldLists() (folded bool) {
 		subjects[row.Subject] = true
 	}
 	c.Also.Rows = slices.DeleteFunc(c.Also.Rows, func(row taskRow) bool {
-		isList := row.Act != "" && row.Count <= 1 && row.Header != nil && sources.IsList(row.Header, row.Body)
+		isList := row.Act != "" && row.Count <= 1 && row.Header != nil && sources.IsSourceList(row.Header, row.Body)
 		if !isList || !subjects[*row.Header.Re] {
 			return false
 		}

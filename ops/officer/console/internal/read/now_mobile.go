@@ -87,7 +87,7 @@ func MobileCard(r *web.Request, i *session.Session, of *view.Task) mobile.Card {
 	c.Lines = append(c.Lines, t.Corrects...)
 	for _, line := range t.Lines {
 		if !line.IsDeadline { // the card shows that
-			c.Business = append(c.Business, business.Line{Text: r.ShortenTimes(line.Text), Words: line.Words})
+			c.Business = append(c.Business, business.BusinessLine{Text: r.ShortenTimes(line.Text), Words: line.Words})
 		}
 	}
 	return c

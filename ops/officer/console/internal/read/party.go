@@ -36,7 +36,7 @@ func (s partyRow) LinkCSSClass() string {
 
 // listPartyRows returns the other parties of a convention as of a status.
 func listPartyRows(i *session.Session, status *desk.StatusView) (list []partyRow) {
-	for _, p := range i.Profile().Peers(&i.Cases, status) {
+	for _, p := range i.Cases.Peers(i.Profile().Viewpoint(), status) {
 		list = append(list, partyRow{Peer: p, Instrument: i.Name, Path: i.PartyURL(p.Party)})
 	}
 	return list

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/picture"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -44,7 +44,7 @@ type incidentCountRow struct {
 // weeklyCountsView shows how many incidents each party reported for a week.
 func weeklyCountsView(r *web.Request) (*web.Response, error) {
 	now := r.Now()
-	week, err := picture.WeekOf(r.FormValue("week"), now)
+	week, err := cases.WeekOf(r.FormValue("week"), now)
 	if err != nil {
 		return nil, err
 	}

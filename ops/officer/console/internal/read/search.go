@@ -78,7 +78,7 @@ func searchView(r *web.Request) (*web.Response, error) {
 // addMatches searches the log of one convention, and returns its total number of matches.
 func (page *searchPage) addMatches(r *web.Request, i *session.Session, queryText string,
 	skip int) (totalMatches int, err error) {
-	query, err := i.Profile().ParseQuery(r.Book, queryText)
+	query, err := i.ParseQuery(r.Book, queryText)
 	if err != nil {
 		return 0, err
 	}

@@ -19,11 +19,12 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/withdrawn"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -43,7 +44,7 @@ type shift struct {
 	Successors    []form.Choice
 	Attacks       situationList
 	UnreadCases   int // in which more attacks may go on
-	Withdrawn     withdrawn.List
+	Withdrawn     cases.Withdrawn
 	OtherCases    []caseLine // that no situation tells
 	Noted         []caseLine // the cases in which our officers have written a note
 	Conversations []partyRow
@@ -183,7 +184,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	return s
 }
 
-func readWithdrawn(r *web.Request, i *session.Session, open *view.Overview, status *desk.StatusView) withdrawn.List {
+func readWithdrawn(r *web.Request, i *session.Session, open *view.Overview, status *desk.StatusView) cases.Withdrawn {
 	if !i.FindCases(cases.CaseFilter{}, 0).Whole { // as just after the desk has started
 		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, status, r.Formatter())
 	}
@@ -194,7 +195,7 @@ func readWithdrawn(r *web.Request, i *session.Session, open *view.Overview, stat
 // has, that is a wait outside any case which is neither urgent nor late.
 func isNotHandedOver(it worklist.Item) bool {
 	t := it.Task
-	isRoutineWait := it.Section == worklist.Waiting && it.Kind == worklist.Task && t.Case == nil && t.Item.Cause == desk.CauseDuty &&
+	isRoutineWait := it.Section == worklist.WaitingSection && it.Kind == worklist.TaskItem && t.Case == nil && t.Item.Cause == desk.CauseDuty &&
 		t.Item.Step == desk.StepWait && t.Item.TakenBy == "" && !t.Overdue && !t.Urgency().IsUrgent()
 	return isRoutineWait || worklist.IsBesideHandover(it)
 }
@@ -205,7 +206,7 @@ func (s *shift) addItem(r *web.Request, i *session.Session, it *worklist.Item) {
 	case t != nil && t.Signer != "":
 		s.addDraft(r, i, t)
 	case isNotHandedOver(*it), s.isToldElsewhere(it):
-	case it.Kind == worklist.Hits:
+	case it.Kind == worklist.HitsItem:
 		s.Hits = it.Notice.Count
 	case len(s.Pressing) >= maxShiftRows:
 		s.Omitted++
@@ -238,9 +239,9 @@ func (s *shift) isToldElsewhere(it *worklist.Item) bool {
 	t := it.Task
 	isListed := it.Case != nil && slices.ContainsFunc(s.OtherCases, func(c caseLine) bool { return c.ID == *it.Case })
 	switch it.Kind {
-	case worklist.MarkedCase:
+	case worklist.MarkedCaseItem:
 		return isListed || s.hasAttack(*it.Case)
-	case worklist.Task:
+	case worklist.TaskItem:
 	default:
 		return false
 	}
@@ -356,7 +357,7 @@ func quoteSubject(r *web.Request, i *session.Session, t *view.Task) (string, hot
 		return "", 0
 	}
 	o := i.CachedStatement(r.Context(), t.Subject)
-	if o == nil || view.TextOf(o.Body) == "" {
+	if o == nil || history.TextOf(o.Body) == "" {
 		return "", 0
 	}
 	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”", o.Label()
@@ -574,12 +575,12 @@ func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) s
 // summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
 func summarizeSources(r *web.Request, a *view.Attack) string {
-	if newest := sources.NewestRound(a.File, a.First.Lists); newest != nil && view.TrafficOf(newest.Body).Omitted > 0 {
+	if newest := sources.NewestRound(a.File, a.First.Lists); newest != nil && history.TrafficOf(newest.Body).Omitted > 0 {
 		return "" // some of a sample would pass for all, and the table counts them
 	}
 	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
-		for _, x := range sources.WithoutEarlier(a.File, a.File.Between(victim, a.First.Other).Lists) {
+		for _, x := range sources.WithoutEarlierRounds(a.File, a.File.Between(victim, a.First.Other).Lists) {
 			if !a.First.Holds(x) {
 				continue
 			}
@@ -602,7 +603,7 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 	newestFirst := func(x, y string) int { return cmp.Or(cmp.Compare(since[y], since[x]), cmp.Compare(x, y)) }
 	for _, source := range slices.SortedFunc(maps.Keys(labels), newestFirst) {
 		if len(named) < maxShiftSources && labels[source] >= hotline.StrictestTLP(a.TLP, hotline.TLPAmber) {
-			named = append(named, view.OneLine(source))
+			named = append(named, prose.OneLine(source))
 		}
 	}
 	if more := len(labels) - len(named); more > 0 {
@@ -613,7 +614,7 @@ func summarizeSources(r *web.Request, a *view.Attack) string {
 
 // summarizeWithdrawn words what has ended or was taken back in a case. It only points to the parts
 // that are stricter than the handover, so that they do not narrow the readers of all of it.
-func summarizeWithdrawn(r *web.Request, c *withdrawn.Case, handover hotline.TLP) string {
+func summarizeWithdrawn(r *web.Request, c *cases.WithdrawnCase, handover hotline.TLP) string {
 	text := c.Title + " (" + r.List([]string{r.Status(c.Status), c.Route}) + ")"
 	var withheld string
 	for _, part := range c.Parts {

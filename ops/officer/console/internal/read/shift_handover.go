@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // handoverEdge is how many lines stay in sight at each end of a long handover. Officers mostly add
@@ -42,7 +42,7 @@ func newSignedHandovers(r *web.Request, i *session.Session, posts []desk.PostVie
 			h.ID = o.ID
 			h.From = i.Profile().AuthorName(o.Statement)
 			h.TLP = o.Label()
-			h.setText(view.TextOf(o.Body), view.LanguageOf(o.Body))
+			h.setText(history.TextOf(o.Body), history.LanguageOf(o.Body))
 		}
 		isShown := func(x signedHandover) bool { return x.From != "" && x.ID == h.ID }
 		if !slices.ContainsFunc(all.List, isShown) {

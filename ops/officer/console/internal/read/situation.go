@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -113,7 +114,7 @@ func (s *situationRow) TitleID() string { return "title-" + s.ID }
 
 // Badges returns the status and the precedence of the situation.
 func (s *situationRow) Badges() hotline.Urgency {
-	if !s.IsAttack() && s.Section == worklist.Waiting {
+	if !s.IsAttack() && s.Section == worklist.WaitingSection {
 		return hotline.Urgency{Status: s.Status} // nothing is urgent for us
 	}
 	return hotline.Urgency{Status: s.Status, Precedence: s.Precedence}
@@ -168,7 +169,7 @@ func idOfAttack(i *session.Session, s *situation.Situation) string {
 func (x *situationLayout) offersFreshLog(s *situation.Situation) bool {
 	a := s.Rows[0]
 	newest := sources.NewestRound(a.File, a.First.Lists)
-	hasList := newest != nil && view.TrafficOf(newest.Body).Omitted > 0
+	hasList := newest != nil && history.TrafficOf(newest.Body).Omitted > 0
 	return a.First.Victim == x.i.Party() && (s.IsFlood || hasList) && x.i.MaySignKind(hotline.KindInquiry)
 }
 

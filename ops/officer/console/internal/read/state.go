@@ -60,13 +60,13 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if d := i.Documents.Directory(party); d != nil {
 		p.Post = d.Post
 	}
-	if p.Contacts, p.ContactsTLP, err = i.Reader().LabelledContactsOf(r.Context(), &i.Cases, party); err != nil {
+	if p.Contacts, p.ContactsTLP, err = i.Reader().ContactsOf(r.Context(), &i.Cases, party); err != nil {
 		return nil, err
 	}
 	lines, list := listCases(i, cases.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
 	p.Business.ID = "business"
-	open := worklist.New(&view.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
+	open := worklist.NewList(&view.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
 	for _, s := range situation.New(open).Situations {
 		p.Business.add(newSituationLayout(r, i, open).row(s))
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -27,8 +28,8 @@ type statementPage struct {
 	Answers    *web.Quotation  // first words of the other party's statement that this one answers
 	Item       *desk.InboxItem // the logged statement; nil for a draft
 	Deliveries []deliveryStep
-	Draft      *view.Draft // the draft; nil for a logged statement
-	WaitsFor   string      // officer who must sign the draft next
+	Draft      *history.Draft // the draft; nil for a logged statement
+	WaitsFor   string         // officer who must sign the draft next
 	// a notice that our group sent an automatic alert before this draft was released, or ""
 	Overtaken  string
 	Stalled    string            // why the group turns to this officer about the draft, or ""
@@ -91,9 +92,9 @@ var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "i
 // buildResponse lays out a statement and its rows, and returns the page.
 func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body hotline.Body) *web.Response {
 	f.Headline = r.Formatter().Headline(f.Letter.Header, body, i.Party())
-	t := view.TrafficOf(body)
+	t := history.TrafficOf(body)
 	f.Traffic = web.StrikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
-	f.IsList = sources.IsList(f.Letter.Header, body)
+	f.IsList = sources.IsSourceList(f.Letter.Header, body)
 	for _, row := range f.Letter.Fields {
 		switch {
 		case row.Label == "root-key":
@@ -180,7 +181,7 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 	if err != nil {
 		return nil, err
 	}
-	n := slices.IndexFunc(list, func(d view.Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) })
+	n := slices.IndexFunc(list, func(d history.Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) })
 	if n < 0 {
 		return nil, errIfNoDraft
 	}
@@ -198,7 +199,7 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 		f.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, isStalled)
 	}
 	if f.File = attachmentProgress(r, i, d.Body); d.Statement.Header.Kind == hotline.KindAlert {
-		i.Reader().Expect(r.Context(), needs.ToSign(&d.Statement.Header, d.Body))
+		i.Reader().Expect(r.Context(), needs.NeedsToSign(&d.Statement.Header, d.Body))
 		f.Overtaken = strings.Join(i.Composer().ReviewDraft(r.Context(), r.Formatter(), d).Texts("overtaken"), " ")
 	}
 	f.Letter = web.NewStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,

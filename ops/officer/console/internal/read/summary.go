@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
@@ -29,7 +30,7 @@ type debt struct {
 
 // groupDutiesByKind groups the duties of our side or the other side that the same kind of
 // statement fulfils. The earliest deadline comes first.
-func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy view.Side) (list []debt) {
+func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy history.Side) (list []debt) {
 	isPart := map[hotline.ID]bool{} // a correction counts once
 	for _, correction := range c.File.Corrections() {
 		for _, x := range correction.Parts()[1:] {
@@ -37,13 +38,13 @@ func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy view.Side) (l
 		}
 	}
 	for _, d := range c.Owed {
-		if view.WhoOwes(d.Class) != owedBy {
+		if history.WhoOwes(d.Class) != owedBy {
 			continue
 		}
 		what := r.Formatter().OwedName(&d)
 		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
 		if n < 0 {
-			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline, Theirs: owedBy == view.Theirs})
+			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline, Theirs: owedBy == history.OwedByThem})
 		}
 		x := &list[n]
 		x.Deadline = min(x.Deadline, d.Deadline)
@@ -61,7 +62,7 @@ func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy view.Side) (l
 
 // owedStatements returns the statements that each side still owes in a case.
 func owedStatements(r *web.Request, c *view.CaseSummary) (ours, theirs []debt) {
-	return groupDutiesByKind(r, c, view.Ours), groupDutiesByKind(r, c, view.Theirs)
+	return groupDutiesByKind(r, c, history.OwedByUs), groupDutiesByKind(r, c, history.OwedByThem)
 }
 
 // caseLine is one case in a list.

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -22,16 +23,16 @@ type task struct {
 	Instrument string
 	TLP        hotline.TLP // of all that the task quotes; 0 if its statement was not read
 	Headline   string
-	Folded     string          // says for how many similar duties the task stands; "" for a single one
-	Corrects   []string        // see DescribeCorrection; of a follow-up, what is new
-	Outcomes   []bulletPoint   // what a reply or a confirmation that waits for a signature says in codes
-	Lines      []business.Line // what a row of open business says beyond Words
-	Words      string          // the first words of the subject
-	Retraction string          // its words, if the task is to fill the gap that it has left
-	Link       string          // path of the subject's case, or of the subject
-	Act, Label string          // path and text of the button; "" if it is someone else's turn
-	Report     string          // what the officer has to report; "" for other tasks
-	Who        string          // says who must write the report or the answer instead, or is ""
+	Folded     string                  // says for how many similar duties the task stands; "" for a single one
+	Corrects   []string                // see DescribeCorrection; of a follow-up, what is new
+	Outcomes   []bulletPoint           // what a reply or a confirmation that waits for a signature says in codes
+	Lines      []business.BusinessLine // what a row of open business says beyond Words
+	Words      string                  // the first words of the subject
+	Retraction string                  // its words, if the task is to fill the gap that it has left
+	Link       string                  // path of the subject's case, or of the subject
+	Act, Label string                  // path and text of the button; "" if it is someone else's turn
+	Report     string                  // what the officer has to report; "" for other tasks
+	Who        string                  // says who must write the report or the answer instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -200,7 +201,7 @@ func addOutcomes(r *web.Request, t *task) {
 		return
 	}
 	t.Outcomes = headerBulletPoints(r, h)
-	if text := view.TextOf(t.Body); text == "" || prose.RepeatsCodes(h, text, view.LanguageOf(t.Body)) {
+	if text := history.TextOf(t.Body); text == "" || prose.RepeatsCodes(h, text, history.LanguageOf(t.Body)) {
 		t.Words = ""
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -253,7 +254,7 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 		if a.Stands {
 			wrong := f.WrongIn(a.Statement)
-			m.markValues(a.Statement, wrong, sources.Added(f, a.Statement))
+			m.markValues(a.Statement, wrong, sources.AddedSources(f, a.Statement))
 			if !m.Corrected {
 				m.Corrects = prose.TakenBack(r.Book, wrong)
 			}
@@ -267,7 +268,7 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 	}
 	t.foldLists(f, byID)
-	for _, x := range admissions.Unfinished(f, i.Party()) {
+	for _, x := range admissions.UnfinishedAdmissions(f, i.Party()) {
 		if m := byID[x.ID]; m != nil {
 			m.ForwardRest = i.MaySend(hotline.KindAdmission, x.Status, x.Body.(*hotline.Admission).Adviser)
 		}
@@ -330,7 +331,7 @@ func (t *thread) Waiting() (n int) {
 // isAcknowledgementWithoutNote reports whether an entry is an acknowledgement without a note. Such
 // an entry is shown only as a read mark on the acknowledged message.
 func isAcknowledgementWithoutNote(e *view.Entry) bool {
-	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && view.TextOf(e.Body) == ""
+	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && history.TextOf(e.Body) == ""
 }
 
 func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
@@ -343,7 +344,7 @@ func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
 	m.Acknowledge = e.Unacknowledged() && i.Profile().MayAcknowledge(e.Record.Item.Ack.Seats)
 	if e.Body == nil {
 		m.Unread = r.Translate("talk-unreadable")
-		m.Details = append(m.Details, view.Row{Name: r.Translate("detail"), Value: view.OneLine(e.Record.Unreadable)})
+		m.Details = append(m.Details, view.Row{Name: r.Translate("detail"), Value: prose.OneLine(e.Record.Unreadable)})
 	}
 	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Reason != "" && !m.Minor) {
 		m.Quote, m.QuoteTLP = r.Formatter().FirstWords(of.Body), of.Label()
@@ -380,8 +381,8 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	card := web.NewStatementPanel(st.ID, h, body, web.NewCardFields(r.Book).AddContent(h, body))
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
 		File: attachmentProgress(r, i, body)}
-	if t := view.TrafficOf(body); sources.IsRound(body) && len(t.Rows) > 0 {
-		m.Size = sources.Count(r.Book, t)
+	if t := history.TrafficOf(body); sources.IsRound(body) && len(t.Rows) > 0 {
+		m.Size = sources.SourceCountText(r.Book, t)
 	}
 	card.Notes = append(prose.KeyNamed(r.Book, h, i.Profile().KeyNamers(h)), card.Notes...)
 	if h.Kind != hotline.KindText {
@@ -625,7 +626,7 @@ type downloadProgress struct {
 
 // attachmentProgress returns the state of the file that a body names, or nil.
 func attachmentProgress(r *web.Request, i *session.Session, body hotline.Body) *downloadProgress {
-	f := i.Reader().AttachmentDownloadProgress(r.Context(), body)
+	f := i.Courier().AttachmentDownloadProgress(r.Context(), body)
 	if f == nil {
 		return nil
 	}
@@ -637,7 +638,7 @@ func attachmentProgress(r *web.Request, i *session.Session, body hotline.Body) *
 func (t *thread) foldLists(f *casefile.File, byID map[hotline.ID]*message) {
 	hasFailed := func(tick deliveryTick) bool { return tick.Class == "failed" }
 	for _, m := range t.Messages {
-		if whole := sources.PartOf(f, f.Find(m.ID)); whole != nil && !slices.ContainsFunc(m.Marks, hasFailed) {
+		if whole := sources.FoldedInto(f, f.Find(m.ID)); whole != nil && !slices.ContainsFunc(m.Marks, hasFailed) {
 			byID[whole.ID].fold(m)
 		}
 	}

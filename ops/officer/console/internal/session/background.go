@@ -22,8 +22,8 @@ const readPause = 5 * time.Millisecond
 
 // indexCasesLoop keeps the case index up to date until ctx ends.
 func (i *Session) indexCasesLoop(ctx context.Context) {
-	for sleep.For(ctx, readPause) {
-		if done, err := i.Cases.Read(ctx, i.Session); !done && err == nil {
+	for sleep.Sleep(ctx, readPause) {
+		if done, err := i.Cases.Read(ctx, i.Session.Connection(), i.Session.Time()); !done && err == nil {
 			continue
 		}
 		select {
@@ -44,7 +44,7 @@ func (i *Session) indexBodiesLoop(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		for shown := time.Now(); sleep.For(ctx, readPause); {
+		for shown := time.Now(); sleep.Sleep(ctx, readPause); {
 			// The error can be dropped: the officer's next search meets it too, and shows it.
 			if done, err := i.Searcher.IndexOlderStatements(ctx, i.current.Load().Session); done || err != nil {
 				break
@@ -76,7 +76,7 @@ func (i *Session) fetchBackgroundDataLoop(ctx context.Context) {
 			return
 		}
 		i.RefreshBackgroundData(ctx)
-		sleep.For(ctx, backgroundFetchPause)
+		sleep.Sleep(ctx, backgroundFetchPause)
 	}
 }
 

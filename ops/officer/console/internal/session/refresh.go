@@ -37,7 +37,7 @@ func (i *Session) refreshLoop(ctx context.Context) {
 		if newest.accessChanged(ctx) {
 			return
 		}
-		if !sleep.For(ctx, renewPause) {
+		if !sleep.Sleep(ctx, renewPause) {
 			return
 		}
 		select {

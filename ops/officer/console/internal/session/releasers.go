@@ -8,13 +8,15 @@ import (
 	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/suspended"
 )
 
 // Suspended returns our suspended officers, as of the cached status.
-func (i *Session) Suspended() suspended.Officers { return suspended.In(i.CurrentStatus().Findings) }
+func (i *Session) Suspended() officer.Suspended {
+	return officer.SuspendedIn(i.CurrentStatus().Findings)
+}
 
 // Releasers returns the colleagues who can release this officer's drafts, those on call first.
 func (i *Session) Releasers() []string {
@@ -26,7 +28,7 @@ func (i *Session) Releasers() []string {
 // onCallAmong returns those of the officers who have a planned watch now, by the cached ladder.
 func (i *Session) onCallAmong(officers []string) []string {
 	p := i.CurrentStatus()
-	return oncall.Among(officers, p.Ladder, i.Time()+p.Drift)
+	return oncall.OnCallAmong(officers, p.Ladder, i.Time()+p.Drift)
 }
 
 // ProposedReleaser returns the releaser to suggest for a draft, or "" if there is no clear choice.

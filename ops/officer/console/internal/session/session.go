@@ -31,13 +31,12 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/homekey"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/officer/withdrawn"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -72,9 +71,9 @@ type state struct {
 	Name string // the convention's short name, used in URLs
 
 	ShownHits RecentHits
-	Cases     officer.Cases // the index of the cases
-	Ended     elsewhere.Ended
-	Withdrawn withdrawn.Reader
+	Cases     cases.Index // the index of the cases
+	Ended     cases.EndedAttacks
+	Withdrawn cases.WithdrawnReader
 	Searcher  officer.Searcher
 	LastNote  atomic.Pointer[[32]byte] // digest of the form that last posted a note
 	Refused   atomic.Bool              // the group refuses the officer's key
@@ -154,7 +153,7 @@ type backgroundData struct {
 	attacksSize uint64                             // of the log, in the status that gave Attacks
 	Hits        []hotline.Hit                      // the few that Now shows
 	Subjects    map[hotline.ID]*DecryptedStatement // by alarm, the statement that gives its case a title
-	Asked       map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
+	Asked       map[string]*history.Draft          // the drafts of inquiries, by the key of their hit
 	Numbers     map[hotline.Party][]string         // of the parties to telephone
 	Notebooks   []view.Notebook                    // each with its newest text at most
 	LineTests   map[hotline.Party]LineTest
@@ -187,7 +186,7 @@ func (p *CachedStatus) OpenItems(now time.Time) *worklist.List {
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
 	o.Pending = !p.AttacksRead || len(p.Attacks) == 0 && p.AttacksMayLag()
-	return worklist.New(o, p.Status, hotline.TimeOf(now)+p.Drift)
+	return worklist.NewList(o, p.Status, hotline.TimeOf(now)+p.Drift)
 }
 
 // RecentAcknowledgement says which officer has acknowledged a statement of another party.
@@ -410,7 +409,7 @@ func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
 
 // FindCases returns the newest cases that match a filter, without asking the group.
 func (i *Session) FindCases(f cases.CaseFilter, limit int) cases.CaseList {
-	return i.Profile().ListCases(&i.Cases, f, i.KnownStatus().Duties, limit)
+	return i.Cases.List(i.Profile().Viewpoint(), f, i.KnownStatus().Duties, limit)
 }
 
 // SharesState reports whether two sessions differ at most in their documents.

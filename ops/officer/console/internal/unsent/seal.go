@@ -12,12 +12,12 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/homekey"
-	"example.org/hotline/ops/party/ceremony"
 )
 
-const MaxFile = 11 * auth.MaxForm // JSON can turn each byte of a request into six, and sealing adds a third
+const MaxFormFile = 11 * auth.MaxForm // JSON can turn each byte of a request into six, and sealing adds a third
 
 // formFile is the content of the file of a form. Earlier releases wrote the form itself, whose
 // fields have these names too.
@@ -30,9 +30,9 @@ type formFile struct {
 	held  bool   // it is only in memory, until there is a key
 }
 
-// Key seals the forms of one convention.
-type Key struct {
-	Secret homekey.Key
+// FormsKey seals the forms of one convention.
+type FormsKey struct {
+	Secret homekey.SealingKey
 	None   bool // the officer reads no bodies, so a form holds only their own words
 }
 
@@ -41,13 +41,13 @@ type formFiles struct {
 	dir string
 
 	mu   sync.Mutex           // guards the files, and the fields below
-	keys map[string]Key       // by convention
+	keys map[string]FormsKey  // by convention
 	held map[string]*formFile // by path, the forms that wait for their key
 }
 
 // SetKey seals all forms of a convention under a key: those in memory, those that an earlier
 // release left unsealed, and those under the key before or under one of earlier.
-func (l *formFiles) SetKey(instrument string, key Key, earlier ...homekey.Key) (err error) {
+func (l *formFiles) SetKey(instrument string, key FormsKey, earlier ...homekey.SealingKey) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old, had := l.keys[instrument]
@@ -59,7 +59,7 @@ func (l *formFiles) SetKey(instrument string, key Key, earlier ...homekey.Key) (
 		if f.Instrument != instrument || f.Sealed != nil && f.open(path, key.Secret) != nil {
 			continue
 		}
-		text := f.open(path, append([]homekey.Key{old.Secret}, earlier...)...)
+		text := f.open(path, append([]homekey.SealingKey{old.Secret}, earlier...)...)
 		switch {
 		case text == nil:
 			err = errors.Join(err, fmt.Errorf("an unsent form does not open, as after a change of keys: write it again, "+
@@ -72,11 +72,11 @@ func (l *formFiles) SetKey(instrument string, key Key, earlier ...homekey.Key) (
 }
 
 // open returns the form as JSON, or nil if it is sealed under none of the keys.
-func (f *formFile) open(path string, candidates ...homekey.Key) []byte {
+func (f *formFile) open(path string, candidates ...homekey.SealingKey) []byte {
 	if f.Sealed == nil {
 		return f.plain
 	}
-	return homekey.Open(filepath.Base(path), f.Sealed, candidates...)
+	return homekey.Unseal(filepath.Base(path), f.Sealed, candidates...)
 }
 
 // writeLocked seals a form and stores it. Without a key it keeps the form in memory.
@@ -107,7 +107,7 @@ func (l *formFiles) fileLocked(path string) *formFile {
 		return f
 	}
 	f := new(formFile)
-	text, err := ceremony.ReadFile(path, MaxFile)
+	text, err := chain.ReadFile(path, MaxFormFile)
 	if err != nil || json.Unmarshal(text, f) != nil {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// maxTyped limits the texts that Texts keeps; a new one evicts the oldest.
+// maxTyped limits the texts that TypedTexts keeps; a new one evicts the oldest.
 const maxTyped = 32
 
 // typedText is what the officer has typed into one box and not sent. files/unsent.js names the box.
@@ -17,15 +17,15 @@ type typedText struct {
 	Text string `json:"text"`
 }
 
-// Texts lets a text outlive a reload of its page. The browser's own storage would put it on a
+// TypedTexts lets a text outlive a reload of its page. The browser's own storage would put it on a
 // disk where neither a suspension nor the end of the console removes it.
-type Texts struct {
+type TypedTexts struct {
 	mu   sync.Mutex
 	list []typedText // the oldest first
 }
 
 // HandleStore keeps a posted text, or drops it if it is empty.
-func (t *Texts) HandleStore(w http.ResponseWriter, r *http.Request) {
+func (t *TypedTexts) HandleStore(w http.ResponseWriter, r *http.Request) {
 	if err := r.ParseForm(); err != nil {
 		w.WriteHeader(http.StatusRequestEntityTooLarge)
 		return
@@ -38,7 +38,7 @@ func (t *Texts) HandleStore(w http.ResponseWriter, r *http.Request) {
 }
 
 // put makes a text the newest. The caller holds t.mu.
-func (t *Texts) put(text typedText) {
+func (t *TypedTexts) put(text typedText) {
 	t.list = slices.DeleteFunc(t.list, func(x typedText) bool { return x.Box == text.Box })
 	if text.Text != "" {
 		t.list = append(t.list[max(0, len(t.list)+1-maxTyped):], text)
@@ -46,7 +46,7 @@ func (t *Texts) put(text typedText) {
 }
 
 // HandleList answers with all texts.
-func (t *Texts) HandleList(w http.ResponseWriter, _ *http.Request) {
+func (t *TypedTexts) HandleList(w http.ResponseWriter, _ *http.Request) {
 	t.mu.Lock()
 	list := append([]typedText{}, t.list...)
 	t.mu.Unlock()
@@ -55,14 +55,14 @@ func (t *Texts) HandleList(w http.ResponseWriter, _ *http.Request) {
 }
 
 // Clear drops all texts.
-func (t *Texts) Clear() {
+func (t *TypedTexts) Clear() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.list = nil
 }
 
 // Keep stores words that select or fill a page, and returns a random name for them.
-func (t *Texts) Keep(text string) (name string) {
+func (t *TypedTexts) Keep(text string) (name string) {
 	if text == "" {
 		return ""
 	}
@@ -77,7 +77,7 @@ func (t *Texts) Keep(text string) (name string) {
 }
 
 // Find returns the words that are kept under a name, or "".
-func (t *Texts) Find(name string) string {
+func (t *TypedTexts) Find(name string) string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if n := slices.IndexFunc(t.list, func(x typedText) bool { return x.Box == name }); n >= 0 {

@@ -9,7 +9,7 @@ import (
 
 // Promise: a box keeps its last text until it is emptied. One that is too large replaces nothing.
 func TestBoxKeepsItsLastText(t *testing.T) {
-	var texts Texts
+	var texts TypedTexts
 	store := http.MaxBytesHandler(http.HandlerFunc(texts.HandleStore), 20)
 	for _, c := range []struct {
 		text   string

@@ -1,5 +1,5 @@
-// Package unsent keeps what the officer has typed and not sent. A [Store] holds begun forms on disk
-// (unsent.go), sealed under a key that only the group can give (seal.go). [Texts] holds the words
+// Package unsent keeps what the officer has typed and not sent. A [UnsentForms] holds begun forms on disk
+// (unsent.go), sealed under a key that only the group can give (seal.go). [TypedTexts] holds the words
 // of message boxes and searches in memory (typed.go).
 package unsent
 
@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 const (
@@ -29,9 +29,9 @@ const (
 	AbandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
 )
 
-// Form is a form that an officer has started. It is saved so that it survives a restart. Saving it
-// replaces any earlier form with the same [Form.URL].
-type Form struct {
+// UnsentForm is a form that an officer has started. It is saved so that it survives a restart. Saving it
+// replaces any earlier form with the same [UnsentForm.URL].
+type UnsentForm struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`
 	About      string            `json:"about,omitempty"`
@@ -47,26 +47,26 @@ type Form struct {
 	Outdated  bool         `json:"-"` // a further state has answered since this reply was saved
 }
 
-// Change says whether a follow-up form was opened with the button Add, with Correct, or neither.
+// Change says whether a follow-up form was opened with the button AddForm, with CorrectForm, or neither.
 // The three forms have the same kind and subject, but must be saved separately.
 type Change string
 
 // The changes. A plain follow-up has the zero value.
 const (
-	Add     Change = "add"
-	Correct Change = "correct"
+	AddForm     Change = "add"
+	CorrectForm Change = "correct"
 )
 
 // ChangeNamed returns the change with this name, or else zero.
 func ChangeNamed(name string) Change {
-	if c := Change(name); c == Add || c == Correct {
+	if c := Change(name); c == AddForm || c == CorrectForm {
 		return c
 	}
 	return ""
 }
 
 // URL returns the relative URL at which the console shows the form.
-func (u *Form) URL() string {
+func (u *UnsentForm) URL() string {
 	path := "/write/" + u.Instrument + "/" + u.Kind
 	switch u.Kind {
 	case WarningForm:
@@ -86,10 +86,10 @@ func (u *Form) URL() string {
 }
 
 // Excerpt returns the first words of the form, or "".
-func (u *Form) Excerpt() string { return view.Cut(view.OneLine(u.TypedText()), 60) }
+func (u *UnsentForm) Excerpt() string { return prose.Cut(prose.OneLine(u.TypedText()), 60) }
 
 // Status returns the status that the officer has chosen.
-func (u *Form) Status() hotline.Status { return StatusNamed(u.Answers.Text(schema.Status)) }
+func (u *UnsentForm) Status() hotline.Status { return StatusNamed(u.Answers.Text(schema.Status)) }
 
 // StatusNamed returns the status with this name, or else ACTUAL.
 func StatusNamed(name string) hotline.Status {
@@ -97,34 +97,34 @@ func StatusNamed(name string) hotline.Status {
 }
 
 // TypedText returns the free text that the officer has typed into the form.
-func (u *Form) TypedText() string {
+func (u *UnsentForm) TypedText() string {
 	return cmp.Or(u.Answers.Text(schema.Text), u.Answers.Text(schema.Question))
 }
 
-// Store stores the forms that the officer has started, in sealed files that only the officer
+// UnsentForms stores the forms that the officer has started, in sealed files that only the officer
 // can read.
-type Store struct {
+type UnsentForms struct {
 	formFiles
 	// Hidden reports whether the forms of a convention may not be shown now. They stay on disk.
 	Hidden func(instrument string) bool
 }
 
-// NewStore returns the store in an officer's directory. It opens no sealed form before SetKey.
-func NewStore(home string) *Store {
-	return &Store{Hidden: func(string) bool { return false },
-		formFiles: formFiles{dir: filepath.Join(home, unsentDir), keys: map[string]Key{}, held: map[string]*formFile{}}}
+// NewUnsentForms returns the store in an officer's directory. It opens no sealed form before SetKey.
+func NewUnsentForms(home string) *UnsentForms {
+	return &UnsentForms{Hidden: func(string) bool { return false },
+		formFiles: formFiles{dir: filepath.Join(home, unsentDir), keys: map[string]FormsKey{}, held: map[string]*formFile{}}}
 }
 
-func (l *Store) filePath(u *Form) string {
+func (l *UnsentForms) filePath(u *UnsentForm) string {
 	sum := sha256.Sum256([]byte(u.URL()))
 	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
 }
 
 // FilesDir returns the directory for the files that the officer has picked in a form.
-func (l *Store) FilesDir(u *Form) string { return l.filePath(u) + pickedSuffix }
+func (l *UnsentForms) FilesDir(u *UnsentForm) string { return l.filePath(u) + pickedSuffix }
 
 // FindSavedVersion returns the stored form with the same kind and subject, or nil.
-func (l *Store) FindSavedVersion(u *Form) *Form {
+func (l *UnsentForms) FindSavedVersion(u *UnsentForm) *UnsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	path := l.filePath(u)
@@ -132,8 +132,8 @@ func (l *Store) FindSavedVersion(u *Form) *Form {
 }
 
 // openLocked returns the form in a file, which may be nil. It returns nil if that cannot be shown.
-func (l *Store) openLocked(path string, f *formFile) *Form {
-	u := new(Form)
+func (l *UnsentForms) openLocked(path string, f *formFile) *UnsentForm {
+	u := new(UnsentForm)
 	if f == nil || l.Hidden(f.Instrument) || json.Unmarshal(f.open(path, l.keys[f.Instrument].Secret), u) != nil ||
 		l.filePath(u) != path {
 		return nil
@@ -142,7 +142,7 @@ func (l *Store) openLocked(path string, f *formFile) *Form {
 }
 
 // Put stores a form durably, once the group has given the key.
-func (l *Store) Put(u *Form) error {
+func (l *UnsentForms) Put(u *UnsentForm) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	text, err := json.Marshal(u)
@@ -160,19 +160,19 @@ func (l *Store) Put(u *Form) error {
 }
 
 // Remove deletes a form with its files, if it is stored.
-func (l *Store) Remove(u *Form) error {
+func (l *UnsentForms) Remove(u *UnsentForm) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.removeLocked(l.filePath(u))
 }
 
-func (l *Store) removeLocked(path string) error {
+func (l *UnsentForms) removeLocked(path string) error {
 	delete(l.held, path)
 	return errors.Join(os.RemoveAll(path+pickedSuffix), os.RemoveAll(path))
 }
 
 // SavedNewestFirst returns the forms that this officer has begun to fill in and not sent.
-func (l *Store) SavedNewestFirst() (list []*Form) {
+func (l *UnsentForms) SavedNewestFirst() (list []*UnsentForm) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	files := l.filesLocked()
@@ -190,14 +190,14 @@ func newestFirst(files map[string]*formFile) (paths []string) {
 	})
 }
 
-// The values of Form.Kind that are no kind of statement.
+// The values of UnsentForm.Kind that are no kind of statement.
 const (
 	WarningForm = "warning" // "Warn a state", which makes several statements
 	DoorForm    = "attack"  // "Report an attack", which leads to another form
 )
 
 // HitOrStatementID returns the hit or statement from which a warning is planned, or "".
-func (u *Form) HitOrStatementID() string {
+func (u *UnsentForm) HitOrStatementID() string {
 	if u.HitGone {
 		return ""
 	}

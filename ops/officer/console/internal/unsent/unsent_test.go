@@ -14,16 +14,16 @@ import (
 // Promise: a form that a released version left unsealed still opens. It is sealed as soon as there
 // is a key, like one that was begun before that, and both follow a change of the key.
 func TestFormsAreSealedOnceThereIsAKey(t *testing.T) {
-	l := NewStore(t.TempDir())
+	l := NewUnsentForms(t.TempDir())
 	released := `{"instrument":"hotline","kind":"text","answers":{"text":["At 203.0.113.1."]},"at":1}`
-	path := l.filePath(&Form{Instrument: "hotline", Kind: "text"})
+	path := l.filePath(&UnsentForm{Instrument: "hotline", Kind: "text"})
 	err := errors.Join(os.MkdirAll(l.dir, 0o700), os.WriteFile(path, []byte(released), 0o600),
-		l.Put(&Form{Instrument: "hotline", Kind: "inquiry", Answers: form.Answers{"text": {"At 203.0.113.2."}}, At: 2}))
+		l.Put(&UnsentForm{Instrument: "hotline", Kind: "inquiry", Answers: form.Answers{"text": {"At 203.0.113.2."}}, At: 2}))
 	if list := l.SavedNewestFirst(); err != nil || len(list) != 2 {
 		t.Fatalf("without a key: %+v, %v", list, err)
 	}
-	for _, key := range []Key{{Secret: [32]byte{1}}, {Secret: [32]byte{2}}} {
-		later := NewStore(filepath.Dir(l.dir))
+	for _, key := range []FormsKey{{Secret: [32]byte{1}}, {Secret: [32]byte{2}}} {
+		later := NewUnsentForms(filepath.Dir(l.dir))
 		err := errors.Join(l.SetKey("hotline", key), later.SetKey("hotline", key))
 		if list := later.SavedNewestFirst(); err != nil || len(list) != 2 || list[1].Answers.Text("text") != "At 203.0.113.1." {
 			t.Fatalf("after a restart: %+v, %v", list, err)
@@ -34,7 +34,7 @@ func TestFormsAreSealedOnceThereIsAKey(t *testing.T) {
 			}
 		}
 	}
-	if NewStore(filepath.Dir(l.dir)).SetKey("hotline", Key{Secret: [32]byte{3}}) == nil {
+	if NewUnsentForms(filepath.Dir(l.dir)).SetKey("hotline", FormsKey{Secret: [32]byte{3}}) == nil {
 		t.Error("nobody is told of forms that do not open")
 	}
 }
@@ -42,10 +42,10 @@ func TestFormsAreSealedOnceThereIsAKey(t *testing.T) {
 // Promise: the machine keeps a bounded number of begun forms, the newest ones, and skips damaged
 // files.
 func TestBegunFormsAreBounded(t *testing.T) {
-	l := NewStore(t.TempDir())
-	l.keys["hotline"] = Key{}
+	l := NewUnsentForms(t.TempDir())
+	l.keys["hotline"] = FormsKey{}
 	for n := range MaxForms + 3 {
-		u := &Form{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
+		u := &UnsentForm{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
 			Answers: form.Answers{}, At: hotline.Time(n + 1)}
 		if err := l.Put(u); err != nil {
 			t.Fatal(err)

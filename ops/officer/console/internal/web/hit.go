@@ -24,7 +24,7 @@ type HitRow struct {
 }
 
 // RuleText names the rules that the hit has matched.
-func (x *HitRow) RuleText() string { return hitrules.Text(x.Hit) }
+func (x *HitRow) RuleText() string { return hitrules.RulesOfHit(x.Hit) }
 
 // HitStep is a button beside a hit.
 type HitStep struct {

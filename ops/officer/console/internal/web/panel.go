@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -20,7 +21,7 @@ type Words struct {
 
 // Shorten cuts a text after some columns, and marks the cut.
 func Shorten(text string, columns int) string {
-	if part := view.Cut(text, columns); part != text {
+	if part := prose.Cut(text, columns); part != text {
 		return part + "…"
 	}
 	return text
@@ -42,9 +43,9 @@ func (w Wording) Quoted() Words { return Words{w.Words, w.Language} }
 
 // NewWording returns the sentences of a body.
 func NewWording(format *view.Formatter, body hotline.Body) Wording {
-	w := Wording{Title: view.TitleOf(body), Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
-	w.Notes = prose.ControlServer(format.Book, view.IncidentFactsOf(body), view.TrafficOf(body))
-	if f := view.FactsOf(body); f != nil {
+	w := Wording{Title: history.TitleOf(body), Words: strings.TrimSpace(history.TextOf(body)), Language: history.LanguageOf(body)}
+	w.Notes = prose.ControlServer(format.Book, history.IncidentFactsOf(body), history.TrafficOf(body))
+	if f := history.FactsOf(body); f != nil {
 		w.Advice = format.TranslateCodes("advice", f.Advice)
 		w.TitleLeads = w.Title != "" && !prose.NamesAttack(f)
 	}
@@ -70,7 +71,7 @@ func NewLocalTimeFields(b *codebook.Book) *view.Fields {
 
 // NewStatementPanel lays out a statement and its fields.
 func NewStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *StatementPanel {
-	l := &StatementPanel{Header: h, ID: id, Facts: view.FactsOf(body), Wording: NewWording(b.Formatter, body)}
+	l := &StatementPanel{Header: h, ID: id, Facts: history.FactsOf(body), Wording: NewWording(b.Formatter, body)}
 	for _, row := range b.Rows {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)

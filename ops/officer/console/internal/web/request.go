@@ -33,6 +33,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -161,7 +162,7 @@ func (r *Request) CaseFromURL() (hotline.CaseID, error) {
 
 // FormTooLargeError refuses a form of more than [auth.MaxForm] bytes.
 func FormTooLargeError() error {
-	return fault.Say(hotline.CodeTooLarge, "", "form-size", "most", view.Bytes(auth.MaxForm))
+	return fault.Say(hotline.CodeTooLarge, "", "form-size", "most", prose.Bytes(auth.MaxForm))
 }
 
 // ReadForm reads a posted form. It fails on one that is too large, which would otherwise read as

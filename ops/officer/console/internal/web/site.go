@@ -21,8 +21,8 @@ type Site struct {
 	Sessions session.Set
 	Closed   []ClosedConvention
 	Lock     *auth.IdleLock
-	Unsent   *unsent.Store
-	Kept     unsent.Texts                                // what was searched for; see kept.go
+	Unsent   *unsent.UnsentForms
+	Kept     unsent.TypedTexts                           // what was searched for; see kept.go
 	Mobile   map[string]*mobile.Site                     // by the name of each convention that has one
 	Books    map[codebook.Language]func() *codebook.Book // with our names for the states
 

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,7 +43,7 @@ type clockTime struct {
 }
 
 func newClockTime(t, now hotline.Time) clockTime {
-	c := clockTime{ISO: view.Clock(t), Local: LocalTime(t, now), UTC: UTCTime(t, now)}
+	c := clockTime{ISO: prose.Clock(t), Local: LocalTime(t, now), UTC: UTCTime(t, now)}
 	if c.Local == c.UTC {
 		c.Local = ""
 	}
@@ -100,5 +101,5 @@ func (r *Request) CapitalizeAndShortenTimes(texts []string) (list []string) {
 
 // FormatDeadline formats a deadline with its date, because a handover is read on later days too.
 func (r *Request) FormatDeadline(t hotline.Time) string {
-	return r.Say("by", "time", strings.Replace(view.Clock(t)[:len("2006-01-02T15:04")], "T", " ", 1)+" UTC")
+	return r.Say("by", "time", strings.Replace(prose.Clock(t)[:len("2006-01-02T15:04")], "T", " ", 1)+" UTC")
 }

@@ -5,10 +5,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
 )
 
 // CaseTitle returns the title of the case whose subject is o, which is nil if it could not be read.
@@ -66,10 +65,10 @@ type SharedAttack struct {
 }
 
 // NewSharedAttack lays out an attack with its first values.
-func (r *Request) NewSharedAttack(i *session.Session, a elsewhere.Attack) SharedAttack {
+func (r *Request) NewSharedAttack(i *session.Session, a cases.OtherAttack) SharedAttack {
 	const shown = 5
 	x := SharedAttack{Path: i.CaseURL(a.ID), Title: r.Translate("case-untitled"), Status: a.Status, TLP: a.TLP,
-		Values: view.OneLine(strings.Join(a.Values[:min(len(a.Values), shown)], ", "))}
+		Values: prose.OneLine(strings.Join(a.Values[:min(len(a.Values), shown)], ", "))}
 	if len(a.Values) > shown {
 		x.Values += " …"
 	}

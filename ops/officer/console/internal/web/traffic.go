@@ -7,15 +7,16 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
 // NewTrafficTable lays out all observations of a body. It folds the sample of a flood.
 func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.TrafficTable {
-	traffic := view.TrafficOf(body)
+	traffic := history.TrafficOf(body)
 	t := view.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
-	t.Summary = sources.Summary(b, body)
+	t.Summary = sources.FloodSummary(b, body)
 	return t
 }
 

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -66,7 +67,7 @@ type reviewPage struct {
 }
 
 func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame signingPage) *reviewPage {
-	page := &reviewPage{ReviewText: i.Profile().DescribeBulkAck(*r.Formatter(), s.review), signingPage: frame}
+	page := &reviewPage{ReviewText: i.DescribeBulkAck(*r.Formatter(), s.review), signingPage: frame}
 	for _, content := range page.Contents {
 		page.Cards = append(page.Cards, r.NewContentCard(content, i.Party()))
 	}
@@ -99,7 +100,7 @@ func (p *reviewPage) foldLists(r *request, i *session.Session, in hotline.CaseID
 	}
 	p.Cards = nil
 	for _, card := range all {
-		whole := sources.PartOf(f, f.Find(card.First))
+		whole := sources.FoldedInto(f, f.Find(card.First))
 		n := slices.IndexFunc(all, func(x *web.ContentCard) bool { return whole != nil && x.First == whole.ID })
 		if n < 0 {
 			p.Cards = append(p.Cards, card)
@@ -121,7 +122,7 @@ type correctionCard struct {
 
 // addCorrection moves the statements of a correction from the contents into a card.
 func (p *reviewPage) addCorrection(r *request, i *session.Session, c *casefile.Correction) {
-	card := correctionCard{Words: web.Words{Text: view.TextOf(c.Main.Body), Language: view.LanguageOf(c.Main.Body)}}
+	card := correctionCard{Words: web.Words{Text: history.TextOf(c.Main.Body), Language: history.LanguageOf(c.Main.Body)}}
 	card.TLP = c.Label()
 	card.Heading, card.Corrects = r.DescribeCorrection(i, c)
 	var others []*web.ContentCard

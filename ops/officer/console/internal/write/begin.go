@@ -13,7 +13,7 @@ import (
 
 // beginAct carries the answers of a form over to that of the act which the officer has chosen, and
 // goes there.
-func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response, error) {
+func (r *request) beginAct(i *session.Session, from *unsent.UnsentForm) (*web.Response, error) {
 	act, _ := hotline.KindByName(r.PostForm.Get(beginButton))
 	if act != hotline.KindAlert && act != hotline.KindInquiry && act != hotline.KindThirdPartyReport {
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
@@ -22,7 +22,7 @@ func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response
 	if err != nil {
 		return nil, err
 	}
-	to := &unsent.Form{Instrument: i.Name, Kind: act.String(), At: r.Now()}
+	to := &unsent.UnsentForm{Instrument: i.Name, Kind: act.String(), At: r.Now()}
 	answers, keepsHit := a.Begin(act, from.Answers, r.Language())
 	if keepsHit {
 		to.About = from.About
@@ -48,7 +48,7 @@ func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response
 }
 
 // hasOtherRows reports whether a form has rows or ends that an earlier one lacks.
-func hasOtherRows(u, earlier *unsent.Form) bool {
+func hasOtherRows(u, earlier *unsent.UnsentForm) bool {
 	return slices.ContainsFunc(append([]string{schema.Observation}, endFields...), func(name string) bool {
 		return len(u.Answers[name]) > 0 && !slices.Equal(u.Answers[name], earlier.Answers[name])
 	})
@@ -56,7 +56,7 @@ func hasOtherRows(u, earlier *unsent.Form) bool {
 
 // keepStricterLabel gives a form the label of the one that it replaces, which may be nil, if that
 // is stricter than its own.
-func keepStricterLabel(u, replaced *unsent.Form) {
+func keepStricterLabel(u, replaced *unsent.UnsentForm) {
 	if replaced == nil {
 		return
 	}

@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
@@ -115,7 +115,7 @@ func doorView(r *request) (*web.Response, error) {
 	for _, x := range doorFields[1:] {
 		d.Kept[x.Name] = strings.Join(u.Answers[x.Name], "\n")
 	}
-	d.Open = r.openForms(func(x *unsent.Form) bool {
+	d.Open = r.openForms(func(x *unsent.UnsentForm) bool {
 		isRequestOrReport := x.Kind == hotline.KindInquiry.String() || x.Kind == hotline.KindThirdPartyReport.String()
 		return x.Instrument == i.Name && (x.Kind == unsent.WarningForm || isRequestOrReport && x.About == u.About)
 	})
@@ -153,7 +153,7 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 // addNotices tells who has announced the traffic. The page has no label, so each names its own.
 func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack) {
 	d.Notices.Instrument = i.Name
-	for _, remark := range a.Announced.Remarks(r.Formatter(), hotline.TLPRed) {
+	for _, remark := range view.NoticeRemarks(r.Formatter(), &a.Announced, hotline.TLPRed) {
 		c := officer.Caution{Code: "announced", Text: r.ShortenTimes(remark.Text)}
 		if !remark.Notice.IsZero() {
 			c.Notice = remark.Notice.String()
@@ -167,7 +167,7 @@ func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack)
 func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Attack) {
 	ends := slices.Concat(a.Sources.Addresses, a.Targets.Addresses)
 	listed := i.CurrentStatus().Attacks
-	open := elsewhere.AttacksListing(listed, ends)
+	open := cases.AttacksListing(listed, ends)
 	ended := i.Ended.AttacksListing(r.Context(), i.Log(), &i.Cases, listed, i.KnownStatus(), ends)
 	var named []hotline.CaseID
 	var doubt codebook.Key
@@ -204,7 +204,7 @@ func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Att
 	}
 }
 
-func newSameAttack(r *request, i *session.Session, a *officer.Attack, same elsewhere.Attack) sameAttack {
+func newSameAttack(r *request, i *session.Session, a *officer.Attack, same cases.OtherAttack) sameAttack {
 	x := sameAttack{SharedAttack: r.NewSharedAttack(i, same)}
 	subjects := subjectsOfAddition(same.File, i.Party())
 	isForOthers := func(s *casefile.Statement) bool {

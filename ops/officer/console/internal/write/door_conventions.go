@@ -113,7 +113,7 @@ type otherConvention struct {
 
 // changeConvention takes the door's answers to the convention that the officer has chosen. An empty
 // form replaces none that waits there.
-func (r *request) changeConvention(from *unsent.Form) (*web.Response, error) {
+func (r *request) changeConvention(from *unsent.UnsentForm) (*web.Response, error) {
 	name := r.PostForm.Get(conventionButton)
 	if from.About != "" || !slices.Contains(r.conventionsOpenToWarnings(), name) {
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")

@@ -37,7 +37,7 @@ func submitDoor(r *request) (*web.Response, error) {
 
 // forgetStaleEnds drops the answers about an earlier text. The door has no field in which the
 // officer could see them.
-func (r *request) forgetStaleEnds(i *session.Session, u *unsent.Form) error {
+func (r *request) forgetStaleEnds(i *session.Session, u *unsent.UnsentForm) error {
 	var named []string
 	for _, name := range endFields {
 		named = append(named, u.Answers[name]...)

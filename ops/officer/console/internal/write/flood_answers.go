@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -88,7 +89,7 @@ func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
 
 func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 	x.answers[schema.Status] = []string{request.Status.String()}
-	if title := view.TitleOf(request.Body); title != "" {
+	if title := history.TitleOf(request.Body); title != "" {
 		x.answers[schema.Title] = []string{title}
 	}
 	if !request.Header.TLP.MayPassOn() { // a signed request always has a label
@@ -99,7 +100,7 @@ func (x *floodLog) proposeAnswersOf(request *view.Attack) {
 		asked = request.Card.Rows
 	}
 	for _, a := range asked {
-		for _, row := range view.TrafficOf(a.Body).Rows {
+		for _, row := range history.TrafficOf(a.Body).Rows {
 			if row.Target != "" && !slices.Contains(x.earlier, row.Target) {
 				x.earlier = append(x.earlier, row.Target)
 			}
@@ -130,7 +131,7 @@ func (x *floodLog) proposeUrgencyLocked(self hotline.Party, attacks []view.Attac
 	x.urgency = hotline.Immediate
 	for _, a := range attacks {
 		isOurs := a.Header != nil && a.Header.From == self && a.Header.Status.String() == status
-		if isOurs && slices.ContainsFunc(view.TrafficOf(a.Body).Rows, isChosen) {
+		if isOurs && slices.ContainsFunc(history.TrafficOf(a.Body).Rows, isChosen) {
 			x.urgency = min(x.urgency, a.Header.Precedence)
 		}
 	}

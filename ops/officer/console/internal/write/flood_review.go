@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -264,7 +265,7 @@ func (p *plannedFlood) signsFor(r *request) (id hotline.ID) {
 	}
 	for _, a := range r.Site.Sessions.Alarms() {
 		for _, l := range p.Lines {
-			if slices.ContainsFunc(p.release.Drafts(l), func(d *view.Draft) bool { return d.Statement.ID == a.Subject }) {
+			if slices.ContainsFunc(p.release.Drafts(l), func(d *history.Draft) bool { return d.Statement.ID == a.Subject }) {
 				return a.Subject
 			}
 		}

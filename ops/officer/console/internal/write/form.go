@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sign"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -43,7 +43,7 @@ type formPage struct {
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
 // nil.
-func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.Form,
+func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.UnsentForm,
 	failure *fault.Failure) (*web.Response, error) {
 	g, err := i.GuideTo(r.Context(), f, u.About, r.answersForGuide(u))
 	if err != nil {
@@ -52,7 +52,7 @@ func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.Form,
 	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
 	d.Heading = r.KindName(f.Kind)
-	if u.Change != unsent.Add || g.Subject == nil || g.Subject.InCase() == nil {
+	if u.Change != unsent.AddForm || g.Subject == nil || g.Subject.InCase() == nil {
 		d.addReferencedItem(r, i)
 	} else if d.Addition, err = r.newAddition(i, g, u); err != nil {
 		return web.ErrorView(r.Request, err, u.TypedText()), nil
@@ -121,7 +121,7 @@ func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.Form,
 }
 
 // answersForGuide returns the answers from which the guide works out the remaining questions.
-func (r *request) answersForGuide(u *unsent.Form) form.Answers {
+func (r *request) answersForGuide(u *unsent.UnsentForm) form.Answers {
 	given := form.Answers{}
 	if _, answered := u.Answers[schema.Language]; !answered {
 		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
@@ -131,7 +131,7 @@ func (r *request) answersForGuide(u *unsent.Form) form.Answers {
 			given[name] = values
 		}
 	}
-	if u.Change == unsent.Add && given[schema.Observation] == nil {
+	if u.Change == unsent.AddForm && given[schema.Observation] == nil {
 		// A key with a nil value tells the guide that the officer is about to add traffic, so that
 		// it does not propose to call the attack ended.
 		given[schema.Observation] = nil
@@ -179,7 +179,7 @@ func (d *formPage) addEnds(r *request, i *session.Session) {
 }
 
 // attackInForm returns nil if the subject cannot be read, which the form reports itself.
-func (r *request) attackInForm(i *session.Session, f *form.Form, u *unsent.Form) *officer.Attack {
+func (r *request) attackInForm(i *session.Session, f *form.Form, u *unsent.UnsentForm) *officer.Attack {
 	about := u.About
 	if f.Kind == hotline.KindSupplement {
 		about = "" // It is no hit.
@@ -233,7 +233,7 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers form.Answe
 	// review has it.
 	withoutRecord := *i.Session
 	withoutRecord.Record = nil
-	var u *sign.Unsigned
+	var u *officer.Unsigned
 	if m, err := withoutRecord.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.answersToSign(d.Kind, d.Unsent, answers)); err == nil {
 		// An error only leaves the preview empty; the confirmation page reports it.
 		u, _ = i.Composer().Seal(r.Context(), m)
@@ -243,7 +243,7 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers form.Answe
 	}
 	rows := u.AddRows(web.NewLocalTimeFields(r.Site.Book(d.Preview.Language)), i.Documents).Rows
 	if d.Paste != nil && !d.Paste.showsRows() {
-		d.Traffic = view.NewTrafficTable(view.TrafficOf(u.Body), hotline.MaxTrafficRows, r.Now())
+		d.Traffic = view.NewTrafficTable(history.TrafficOf(u.Body), hotline.MaxTrafficRows, r.Now())
 	}
 	return r.renderPreview(&d.commonFormData, &u.Whole().Header, u.Body, rows)
 }
@@ -265,7 +265,7 @@ var prominentIn = map[hotline.Kind][]string{
 var ranks = map[string]int{schema.To: -1, schema.Status: 1, schema.Precedence: 2, schema.Releaser: 3}
 
 // formFromURL returns the form that the path names, for a subject in the field about.
-func (r *request) formFromURL() (*session.Session, *form.Form, *unsent.Form, error) {
+func (r *request) formFromURL() (*session.Session, *form.Form, *unsent.UnsentForm, error) {
 	i, err := r.SessionFromURL()
 	if err != nil {
 		return nil, nil, nil, err
@@ -308,7 +308,7 @@ func formView(r *request) (*web.Response, error) {
 }
 
 // reviewProposal leads to the review of a form that the officer has not changed.
-func (r *request) reviewProposal(i *session.Session, f *form.Form, u *unsent.Form) (*web.Response, error) {
+func (r *request) reviewProposal(i *session.Session, f *form.Form, u *unsent.UnsentForm) (*web.Response, error) {
 	a := copyAnswers(u.Answers)
 	if a[schema.Language] == nil {
 		a[schema.Language] = []string{string(r.Language())}
@@ -329,13 +329,13 @@ func (r *request) reviewProposal(i *session.Session, f *form.Form, u *unsent.For
 	if f.Kind != hotline.KindFinal {
 		return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 	}
-	proposal := &unsent.Form{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
+	proposal := &unsent.UnsentForm{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
 	return r.storeConfirmationAndRedirect(i, &proposedReport{statementsOf(s), proposal}), nil
 }
 
 // reviewWithWords puts an officer's words in place of the proposed text of a final report, and
 // leads to a new review. If they are refused, it shows them in the form.
-func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, words string) (*web.Response, error) {
+func (r *request) reviewWithWords(i *session.Session, proposal *unsent.UnsentForm, words string) (*web.Response, error) {
 	f, u := form.Of(hotline.KindFinal), *proposal
 	u.Answers, u.At = copyAnswers(u.Answers), r.Now()
 	u.Answers[schema.Text] = []string{words}
@@ -351,7 +351,7 @@ func (r *request) reviewWithWords(i *session.Session, proposal *unsent.Form, wor
 // officer's own words.
 type proposedReport struct {
 	*newStatements
-	proposal *unsent.Form
+	proposal *unsent.UnsentForm
 }
 
 func (a *proposedReport) show(r *request, c *confirmation, frame signingPage) *web.Response {

@@ -3,13 +3,13 @@ package write
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/picture"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
@@ -29,7 +29,7 @@ func submitForm(r *request) (*web.Response, error) {
 	if f.Kind == hotline.KindSupplement {
 		fields = append(fields, form.Field{Name: schema.To}) // asked after a request to several states
 	}
-	if u.Change == unsent.Add && r.PostForm.Get("do") == "cancel" {
+	if u.Change == unsent.AddForm && r.PostForm.Get("do") == "cancel" {
 		return r.cancelAddition(i, u)
 	}
 	if showsRolesOfCase(f.Kind, u) {
@@ -54,7 +54,7 @@ func submitForm(r *request) (*web.Response, error) {
 
 // handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.
 func handleSendWeeklyCounts(r *request, i *session.Session) (*web.Response, error) {
-	week, err := picture.WeekOf(r.PostFormValue("week"), i.Time())
+	week, err := cases.WeekOf(r.PostFormValue("week"), i.Time())
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +67,6 @@ func handleSendWeeklyCounts(r *request, i *session.Session) (*web.Response, erro
 		return nil, err
 	}
 	s.says = r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.KindName(s.message.Kind), "parties",
-		view.JoinParties(s.message.To))
+		prose.JoinParties(s.message.To))
 	return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 }

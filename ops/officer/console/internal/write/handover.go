@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
@@ -44,20 +44,20 @@ func (a *handover) show(r *request, c *confirmation, frame signingPage) *web.Res
 	page.Handover = &handoverNews{}
 	if now := read.ProposeHandover(r.Request, c.in); now != nil && a.proposal != "" && a.proposal != now.ID {
 		page.Handover.Caution = r.Translate("shift-outdated")
-		page.Handover.compare(view.TextOf(a.list[0].message.Body), now)
+		page.Handover.compare(history.TextOf(a.list[0].message.Body), now)
 	}
 	return confirmationTemplate.Show(r.Translate("sign"), page)
 }
 
 // newsForSuccessor returns nil unless a draft hands over the desk. A draft does not record when its
 // text was proposed, and news may have come before its author signed. So only the text can tell.
-func (r *request) newsForSuccessor(i *session.Session, d *view.Draft) *handoverNews {
+func (r *request) newsForSuccessor(i *session.Session, d *history.Draft) *handoverNews {
 	h := &d.Statement.Header
 	if h.Kind != hotline.KindHandover || h.Case != nil {
 		return nil
 	}
 	news := &handoverNews{Signed: h.Issued}
-	if now := read.ProposeHandover(r.Request, i); now != nil && news.compare(view.TextOf(d.Body), now) {
+	if now := read.ProposeHandover(r.Request, i); now != nil && news.compare(history.TextOf(d.Body), now) {
 		news.Caution = r.Translate("shift-differs")
 	}
 	return news

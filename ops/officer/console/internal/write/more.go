@@ -120,7 +120,7 @@ func formGroupOf(k hotline.Kind) int {
 // formListView lists the forms that the officer has begun and not sent, then the jobs. All
 // blank forms are one click further.
 func formListView(r *request) (*web.Response, error) {
-	w := &formListPage{Open: r.openForms(func(*unsent.Form) bool { return true })}
+	w := &formListPage{Open: r.openForms(func(*unsent.UnsentForm) bool { return true })}
 	for _, i := range r.Sessions() {
 		of := formsOf{i.Name, i.Restriction(i.Party()), r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
 			{Heading: r.TranslateFormText("group-ask")},

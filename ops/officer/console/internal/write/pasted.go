@@ -24,6 +24,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -164,7 +165,7 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 // and the addressees before it.
 func (r *request) addUnreadParts(t *pastedTable, read *reading.Result) {
 	const mostLines = 24
-	join := func(list []string) string { return view.OneLine(strings.Join(list, ", ")) }
+	join := func(list []string) string { return prose.OneLine(strings.Join(list, ", ")) }
 	if len(read.Attached) > 0 {
 		t.Attached = codebook.Sentence(r.Say("rows-attached", "list", join(read.Attached)))
 	}
@@ -238,7 +239,7 @@ func (r *request) newPastedSample(sample assign.Sample, id string) pastedSample 
 
 func (r *request) newPastedQuestion(p *values.Problem) pastedQuestion {
 	ask := func(key codebook.Key) string {
-		return r.Text(key, "line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text))
+		return r.Text(key, "line", strconv.Itoa(p.Line), "text", prose.OneLine(p.Text))
 	}
 	switch p.Cause {
 	case values.PortSide:
@@ -334,7 +335,7 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 		offer(row.Open.IgnoreTime(), "write.row-ignore-time")
 	}
 	if row.Open != nil && row.Open.Cause == values.InMail {
-		x.Claim = view.OneLine(row.Open.Text)
+		x.Claim = prose.OneLine(row.Open.Text)
 	}
 	if has(ofRoles) || row.Open != nil && row.Open.Cause == values.Direction {
 		offer(row.Confirm(), "write.row-confirm")

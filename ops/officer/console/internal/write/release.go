@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // release is the act of countersigning a colleague's draft, and any list that goes with it.
@@ -19,7 +20,7 @@ type release struct {
 	act *officer.Act
 }
 
-func (a *release) first() *view.Draft { return a.act.Parts[0].Draft }
+func (a *release) first() *history.Draft { return a.act.Parts[0].Draft }
 
 func (a *release) show(r *request, c *confirmation, frame signingPage) *web.Response {
 	page, err := a.layOut(r, c.in, frame)
@@ -45,7 +46,7 @@ func (a *release) layOut(r *request, i *session.Session, frame signingPage) (*co
 }
 
 // layOutDraft shows a draft as it will be once this officer has signed.
-func (r *request) layOutDraft(i *session.Session, d *view.Draft, review *officer.SigningReview, frame signingPage) *confirmationPage {
+func (r *request) layOutDraft(i *session.Session, d *history.Draft, review *officer.SigningReview, frame signingPage) *confirmationPage {
 	st := d.Whole()
 	st.Signed++
 	fields := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, st, d.Body)
@@ -74,22 +75,22 @@ func (a *release) outcome(r *request, c *confirmation) string {
 }
 
 func (a *release) needs(bool) needs.Needs {
-	return needs.ToSign(&a.first().Whole().Header, a.first().Body)
+	return needs.NeedsToSign(&a.first().Whole().Header, a.first().Body)
 }
 
 func (a *release) signsFor(*request) hotline.ID { return a.first().Statement.ID }
 
 // releaseSummary names the act of releasing a draft in one sentence.
-func (r *request) releaseSummary(i *session.Session, d *view.Draft) string {
+func (r *request) releaseSummary(i *session.Session, d *history.Draft) string {
 	kind := r.KindName(d.Statement.Header.Kind)
 	if len(d.Statement.Header.To) == 0 {
 		return r.TranslateFormText("sign-log", "officer", i.Self.Name, "kind", kind)
 	}
-	return r.Translate("sign-release", "officer", i.Self.Name, "kind", kind, "parties", view.JoinParties(d.Whole().Header.To))
+	return r.Translate("sign-release", "officer", i.Self.Name, "kind", kind, "parties", prose.JoinParties(d.Whole().Header.To))
 }
 
 // MobileReview returns what the desk's page for a release shows, for a telephone.
-func MobileReview(in *web.Request, i *session.Session, d *view.Draft) *mobile.DraftReview {
+func MobileReview(in *web.Request, i *session.Session, d *history.Draft) *mobile.DraftReview {
 	r, a := &request{Request: in}, i.PrepareRelease(d)
 	review, _ := a.Review(r.Context(), r.Formatter()) // that of a release never fails
 	page := r.layOutDraft(i, d, review, signingPage{})

@@ -12,7 +12,8 @@ import (
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // A reply to requests is one choice for each. Every other field about them belongs to a choice, and
@@ -77,7 +78,7 @@ func dropAnswersOfOtherChoices(a form.Answers, awaitsFurther bool) {
 
 // dropOutdatedResults removes the results from an unsent reply if a further state has answered
 // since it was saved. The form then proposes the new ones, and keeps the officer's words.
-func (r *request) dropOutdatedResults(i *session.Session, saved *unsent.Form) {
+func (r *request) dropOutdatedResults(i *session.Session, saved *unsent.UnsentForm) {
 	// If the case cannot be read, the form stays as it is. The review still compares the answers.
 	inquiry, in, err := i.Reader().FindCase(r.Context(), saved.About)
 	if err != nil {
@@ -123,14 +124,14 @@ func (r *request) answersOfStopped(i *session.Session, about string) (form.Answe
 		case o.Result == hotline.ResultRefused:
 			a[schema.Ground] = []string{ours.Ground}
 		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
-			a[schema.PreservedUntil] = []string{view.Clock(ours.Preserved)}
+			a[schema.PreservedUntil] = []string{prose.Clock(ours.Preserved)}
 		}
 		a[name] = []string{o.Result.String()}
 	}
 	// The usual text of an interim reply would say only that we are investigating. It stays beside
 	// an answer that may be a further state's, because the composer then says whose that is.
 	has := func(answer string) bool {
-		return slices.ContainsFunc(ours.Outcomes, func(o view.Outcome) bool { return a.Text(outcomePrefix+o.Request.String()) == answer })
+		return slices.ContainsFunc(ours.Outcomes, func(o history.Outcome) bool { return a.Text(outcomePrefix+o.Request.String()) == answer })
 	}
 	if has("working") && !has(hotline.ResultRefused.String()) && !has(hotline.ResultNotFound.String()) {
 		withEnglishText(a, casefile.PhraseStopped)

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/sign"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -35,7 +35,7 @@ func wordsOfLost(i *session.Session, id string) string {
 	}
 	isIt := func(t view.Task) bool { return t.Action == view.SendAgain && t.Subject.String() == id }
 	if n := slices.IndexFunc(agenda.Alarms, isIt); n >= 0 {
-		return view.TextOf(agenda.Alarms[n].Body)
+		return history.TextOf(agenda.Alarms[n].Body)
 	}
 	return ""
 }
@@ -56,7 +56,7 @@ func (a *resend) show(r *request, c *confirmation, frame signingPage) *web.Respo
 	if err != nil {
 		return web.ErrorView(r.Request, err, "")
 	}
-	fieldsOf := func(u *sign.Unsigned) *view.Fields {
+	fieldsOf := func(u *officer.Unsigned) *view.Fields {
 		return u.AddRows(web.NewLocalTimeFields(r.Book), c.in.Documents)
 	}
 

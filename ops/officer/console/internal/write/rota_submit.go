@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // plannedRota is a change of the rota that waits for the authority's signature.
@@ -129,7 +129,7 @@ func (p *plannedRota) show(r *request, s *confirmation, frame signingPage) *web.
 	page := &rotaReview{signingPage: frame, Plan: p}
 	page.Button.Act, page.Button.Back = r.Translate("sign"), r.keepRotaForm(s.in, p.Way, p.Form)
 	if until := p.ShownUntil(); until != 0 {
-		page.ShownUntil = view.Clock(until)
+		page.ShownUntil = prose.Clock(until)
 	}
 	for _, c := range p.Changes {
 		if c.Ladder.Ladder != nil || len(c.Cautions) > 0 {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
@@ -105,10 +106,10 @@ func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim h
 	if err != nil {
 		return r.Translate("seen-cut")
 	}
-	lists := sources.WithoutEarlier(f, f.Between(victim, i.Party()).Lists)
+	lists := sources.WithoutEarlierRounds(f, f.Between(victim, i.Party()).Lists)
 	var size string
 	if newest := sources.NewestRound(f, lists); newest != nil {
-		size = sources.Size(r.Book, newest.Body)
+		size = sources.FloodSize(r.Book, newest.Body)
 	}
 	var named []string
 	label := hotline.TLPClear
@@ -123,7 +124,7 @@ func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim h
 	if len(named) == 0 {
 		return size
 	}
-	text := r.Isolate(view.OneLine(strings.Join(named, ", ")) + " (" + label.String() + ")")
+	text := r.Isolate(prose.OneLine(strings.Join(named, ", ")) + " (" + label.String() + ")")
 	if size != "" {
 		return size + " + " + text
 	}

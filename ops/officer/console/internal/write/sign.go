@@ -120,7 +120,7 @@ func (fromButton) askPassphrase(_ *request, c *confirmation) (*web.Response, err
 
 // fromWarningForm is the form of a warning that has shown its whole plan.
 type fromWarningForm struct {
-	shown         *unsent.Form // the form from which the plan was made
+	shown         *unsent.UnsentForm // the form from which the plan was made
 	postedURL     string
 	postedAnswers form.Answers
 	// planAgain takes the post as one that signs nothing, which leads to a new review.

@@ -9,9 +9,8 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/sign"
-	"example.org/hotline/ops/officer/view"
 )
 
 // newStatement is a statement of this officer, exactly as it will be signed.
@@ -20,7 +19,7 @@ type newStatement struct {
 	says     string // one sentence that says what the officer is about to sign
 	act      *officer.Act
 	message  *compose.Message
-	unsigned *sign.Unsigned
+	unsigned *officer.Unsigned
 	onSent   func() // if set, runs once when the statement is sent
 }
 
@@ -43,7 +42,7 @@ func (r *request) prepareStatement(i *session.Session, m *compose.Message) (*new
 // prepareForm is prepareStatement for the answers to a form.
 func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, answers form.Answers) (*newStatement, error) {
 	f := form.Of(k)
-	i.Reader().Expect(r.Context(), f.Needs(about, answers))
+	i.Reader().Expect(r.Context(), needs.NeedsOfForm(f, about, answers))
 	a, err := i.Prepare(r.Context(), f, about, answers)
 	if err != nil {
 		return nil, err
@@ -121,7 +120,7 @@ func (a *newStatements) layOut(r *request, i *session.Session, frame signingPage
 
 // showError says why there is no review, and keeps the officer's words on the screen.
 func (a *newStatements) showError(r *request, err error) *web.Response {
-	return web.ErrorView(r.Request, err, view.TextOf(a.list[0].message.Body))
+	return web.ErrorView(r.Request, err, history.TextOf(a.list[0].message.Body))
 }
 
 func (a *newStatements) parts() []part { return partsOf(a.list) }
@@ -133,9 +132,9 @@ func (a *newStatements) outcome(r *request, c *confirmation) string {
 func (a *newStatements) needs(signing bool) needs.Needs {
 	u := a.list[0].unsigned
 	if signing { // its case was checked before it was shown
-		return needs.ToSign(&hotline.Header{Kind: u.Whole().Header.Kind}, nil)
+		return needs.NeedsToSign(&hotline.Header{Kind: u.Whole().Header.Kind}, nil)
 	}
-	return needs.ToSign(&u.Whole().Header, u.Body)
+	return needs.NeedsToSign(&u.Whole().Header, u.Body)
 }
 
 func (a *newStatements) signsFor(*request) (id hotline.ID) {

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/flood"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/history"
 )
 
 // prepareAcknowledgement prepares the acknowledgement of a statement. A post signs it at once, if
@@ -93,7 +93,7 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	released := []*view.Draft{d}
+	released := []*history.Draft{d}
 	if d.Statement.Header.Kind == hotline.KindInquiry { // A corrected request of a flood has new lists.
 		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, each list gets its own release.
 		released = append(released, flood.ListsOf(d, drafts)...)

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -79,7 +80,7 @@ func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a fo
 	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic
 	if isTraffic && i.MaySignKind(hotline.KindInformation) {
 		kind = hotline.KindInformation
-		for _, row := range view.TrafficOf(word.Body).WithoutTargets().Rows {
+		for _, row := range history.TrafficOf(word.Body).WithoutTargets().Rows {
 			a[schema.Observation] = append(a[schema.Observation], row.String())
 		}
 	}

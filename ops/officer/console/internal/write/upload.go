@@ -21,7 +21,7 @@ import (
 // readUpload reads a posted form into r.PostForm. It stores each picked file with the unsent form,
 // and makes its path the answer. ParseMultipartForm is not used, because it would leave evidence in
 // the machine's shared temporary directory.
-func (r *request) readUpload(u *unsent.Form) error {
+func (r *request) readUpload(u *unsent.UnsentForm) error {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return err

@@ -108,7 +108,7 @@ func warningFormView(r *request) (*web.Response, error) {
 
 // beginFurtherWarning shows the form of a case's warning to a further state, with the facts of the
 // case. What the officer has already written for that state stays.
-func (r *request) beginFurtherWarning(i *session.Session, u *unsent.Form, to hotline.Party) (*web.Response, error) {
+func (r *request) beginFurtherWarning(i *session.Session, u *unsent.UnsentForm, to hotline.Party) (*web.Response, error) {
 	if !slices.Contains(u.Answers[schema.To], string(to)) {
 		w, _ := r.planWarning(i, u, form.Answers{schema.To: {string(to)}}) // the form shows a failure
 		u.Answers = copyAnswers(w.FactsOfCase)
@@ -131,7 +131,7 @@ func needsUnlistedTargetsAnswer(q guide.Question) bool {
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
 // with the copy that the officer saw.
-func (r *request) planWarningFromForm(i *session.Session, u *unsent.Form) (*officer.Warning, *fault.Failure) {
+func (r *request) planWarningFromForm(i *session.Session, u *unsent.UnsentForm) (*officer.Warning, *fault.Failure) {
 	i.Reader().Expect(r.Context(), officer.NeedsOfWarning(u.About))
 	w, failure := r.planWarning(i, u, u.Answers)
 	if w.Hit != nil {
@@ -147,7 +147,7 @@ func (r *request) planWarningFromForm(i *session.Session, u *unsent.Form) (*offi
 }
 
 // planWarning plans a warning. The plan has all its questions even if an answer is refused.
-func (r *request) planWarning(i *session.Session, u *unsent.Form,
+func (r *request) planWarning(i *session.Session, u *unsent.UnsentForm,
 	typed form.Answers) (*officer.Warning, *fault.Failure) {
 	given := copyAnswers(typed)
 	if slices.Contains(given[schema.Answer], "") {
@@ -176,7 +176,7 @@ func (r *request) planWarning(i *session.Session, u *unsent.Form,
 // renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
 // review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
 // nil.
-func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bool, signErr error) (*web.Response, error) {
+func (r *request) renderWarning(i *session.Session, u *unsent.UnsentForm, submitted bool, signErr error) (*web.Response, error) {
 	w, failure := r.planWarningFromForm(i, u)
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(signErr, error(failure))
@@ -195,7 +195,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bo
 		d.Case, d.Label = i.CaseURL(*w.Case), w.LabelOfCase
 	}
 	if u.About == "" {
-		d.Open = r.openForms(func(x *unsent.Form) bool { return x.Kind == unsent.WarningForm && x.About != "" })
+		d.Open = r.openForms(func(x *unsent.UnsentForm) bool { return x.Kind == unsent.WarningForm && x.About != "" })
 	}
 	d.Ends = r.newEndsOfWarning(i, w.Attack, u.Answers)
 	d.addFields(r, i, w)

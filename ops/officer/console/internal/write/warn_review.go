@@ -20,10 +20,10 @@ type plannedWarning struct {
 	usualAct
 	progress
 	*officer.Warning
-	form atomic.Pointer[unsent.Form] // replaced if signing stops after the case was opened
+	form atomic.Pointer[unsent.UnsentForm] // replaced if signing stops after the case was opened
 }
 
-func newPlannedWarning(w *officer.Warning, form *unsent.Form) *plannedWarning {
+func newPlannedWarning(w *officer.Warning, form *unsent.UnsentForm) *plannedWarning {
 	p := &plannedWarning{Warning: w}
 	p.form.Store(form)
 	return p

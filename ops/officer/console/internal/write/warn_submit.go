@@ -47,7 +47,7 @@ func submitWarning(r *request) (*web.Response, error) {
 }
 
 // saveWarning is submitWarning for a post that signs nothing.
-func (r *request) saveWarning(i *session.Session, u *unsent.Form) (*web.Response, error) {
+func (r *request) saveWarning(i *session.Session, u *unsent.UnsentForm) (*web.Response, error) {
 	if h := r.rememberedHit(i, u); h != nil {
 		u.Hit = hotline.MustMarshal(h)
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/needs"
 )
 
 // fillVictimsWord adds to a form's answers that the traffic continues or has ended, and returns the
@@ -43,7 +44,7 @@ func (r *request) prepareRequest(i *session.Session, where form.Answers) ([]*new
 			a[schema.Request] = append(a[schema.Request], hotline.RequestPreserve.String())
 		}
 	}
-	i.Reader().Expect(r.Context(), form.Of(hotline.KindInquiry).Needs("", a))
+	i.Reader().Expect(r.Context(), needs.NeedsOfForm(form.Of(hotline.KindInquiry), "", a))
 	st, _, err := i.Reader().FindCase(r.Context(), a.Text(schema.Case))
 	if err != nil {
 		return nil, err

@@ -1,0 +1,153 @@
+package cases
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	oneDay = hotline.Time(24 * 3600_000)
+	// markSpan is how far before the oldest open duty the status looks for marks.
+	markSpan = 30 * oneDay
+	// maxMarkStatements and maxMarkedCases keep a flood from delaying the status.
+	maxMarkStatements = 3 * hotline.MaxDeskInbox
+	maxMarkedCases    = 10
+)
+
+// Overview returns the agenda for a status from StatusWithAllDuties, and the live cases that are
+// disputed or late. A case is live while it has a duty, and for a day after its last mark. The
+// tasks say what is retracted, and who calls the director. last is as in [Reader.Agenda].
+func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	r := s.requestForMarks(status)
+	s.Conn.Client.Expect(ctx, &desk.Request{Inbox: new(r)})
+	o := &view.Overview{Agenda: *s.Agenda(ctx, status, last)}
+	s.addMarked(ctx, o, status, r)
+	return o
+}
+
+// MarkedCases returns an overview without the agenda, for a caller that has read that already.
+func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *view.Overview {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	o := new(view.Overview)
+	s.addMarked(ctx, o, status, s.requestForMarks(status))
+	return o
+}
+
+func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
+	since := s.Time()
+	for _, duties := range DutiesByCase(status.Duties) {
+		for _, d := range duties {
+			since = min(since, d.Opened)
+		}
+	}
+	return desk.InboxRequest{Kinds: history.MarkKinds(), Since: max(1, since-markSpan), Limit: hotline.MaxDeskInbox}
+}
+
+// addMarked adds the marked cases that a request finds, and annotates the tasks.
+func (s *Reader) addMarked(ctx context.Context, o *view.Overview, status *desk.StatusView, r desk.InboxRequest) {
+	owed := DutiesByCase(status.Duties)
+	var seen []desk.InboxItem
+	err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
+		if it.Time >= r.Since && it.Code == "" && it.Case != nil && slices.Contains(r.Kinds, it.Kind) {
+			seen = append(seen, *it)
+		}
+		return it.Time >= r.Since && len(seen) < maxMarkStatements, nil
+	})
+	if err != nil {
+		o.Unread = append(o.Unread, err)
+	}
+	files := history.FilesOf(seen...)
+	for id := range owed {
+		files[id] = cmp.Or(files[id], new(casefile.File))
+	}
+	s.annotateTasks(ctx, &o.Agenda, files)
+	for id, f := range files {
+		marks := history.Marks(s.Party(), f, owed[id])
+		if slices.ContainsFunc(marks, func(m history.CaseMark) bool { return owed[id] != nil || m.Time > s.Time()-oneDay }) {
+			o.Marked = append(o.Marked, view.MarkedCase{ID: id, Marks: marks})
+		}
+	}
+	slices.SortFunc(o.Marked, func(a, b view.MarkedCase) int {
+		x, y := a.Marks[0], b.Marks[0]
+		return cmp.Or(cmp.Compare(x.Status, y.Status), cmp.Compare(x.Kind, y.Kind), cmp.Compare(x.Precedence, y.Precedence),
+			cmp.Compare(y.Time, x.Time))
+	})
+	o.MarkedCut = err != nil || len(seen) == maxMarkStatements || len(o.Marked) > maxMarkedCases
+	o.Marked = o.Marked[:min(len(o.Marked), maxMarkedCases)]
+	s.readMarkedStatements(ctx, o.Marked)
+}
+
+// annotateTasks marks the tasks whose subject is retracted in one of the files, or only corrected,
+// and reads the calls for the director.
+func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files history.Files) {
+	calls, read := 0, history.Files{}
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for i := range list {
+			switch t := &list[i]; {
+			case t.ShowsRetraction():
+				subject := desk.InboxItem{ID: t.Subject, Case: t.Case, From: t.Peer}
+				if t.Header != nil {
+					subject.From = t.Header.From
+				}
+				t.Retracted = files.Retracted(subject)
+				if t.Retracted && read[*t.Case] == nil && len(read) < maxMarkedCases {
+					// After an error, the task says what the log says.
+					if c, err := s.History(ctx, *t.Case); err == nil {
+						read[*t.Case] = c.File
+					}
+				}
+				if f := read[*t.Case]; f != nil {
+					view.MarkTask(t, f)
+				}
+			case t.Item.Cause == desk.CauseDirector && t.Case != nil && calls < maxMarkedCases:
+				calls++
+				s.describeCall(ctx, t)
+			}
+		}
+	}
+}
+
+// describeCall adds the caller to a call for the director, and a statement that says what the case
+// is about: the one that gave the case its id may be the peer's own. After an error, the task still
+// says who is called.
+func (s *Reader) describeCall(ctx context.Context, t *view.Task) {
+	s.Conn.ExpectCase(ctx, *t.Case)
+	b, _ := s.Notebook(ctx, *t.Case)
+	t.Call = b.Call
+	c, err := s.History(ctx, *t.Case)
+	if err != nil || len(c.Entries) == 0 {
+		return
+	}
+	if best := c.Find(c.File.Subject().ID); best.Statement != nil {
+		t.Subject, t.Header, t.Body = best.ID, &best.Statement.Header, best.Body
+	}
+}
+
+// readMarkedStatements fetches the statement that each case's first mark is about. A case whose
+// statement cannot be read is listed without it.
+func (s *Reader) readMarkedStatements(ctx context.Context, list []view.MarkedCase) {
+	var n needs.Needs
+	for _, c := range list {
+		n.Statements = append(n.Statements, c.Marks[0].About.String())
+	}
+	s.Expect(ctx, n)
+	for i, id := range n.Statements {
+		if _, st, body, err := s.Read(ctx, id); st != nil {
+			list[i].Header, list[i].Body = &st.Header, body
+		} else if !fault.IsSingleStatementError(err) {
+			return
+		}
+	}
+}
