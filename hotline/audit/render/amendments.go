@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/articles"
 	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -33,7 +32,7 @@ type outvotedText struct{ Lead, Text string }
 // termsText is one version of the convention in full.
 type termsText struct {
 	Heading  string
-	Articles []articles.Article
+	Articles []codebook.Article
 }
 
 func (w translator) describeAmendment(a *tally.Amendment) amendmentText {
@@ -197,7 +196,7 @@ func (w translator) writeAmendments(out io.Writer, c *conclusion) {
 
 func (w translator) describeTerms(versions []*hotline.SignedConvention) (list []termsText) {
 	for _, c := range versions {
-		t := termsText{articles.ConventionHeading(w.book, &c.Convention), articles.Articles(w.book, &c.Convention)}
+		t := termsText{codebook.ConventionHeading(w.book, &c.Convention), codebook.Articles(w.book, &c.Convention)}
 		for i := range t.Articles {
 			t.Articles[i].Text = printableArticle(t.Articles[i].Text)
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/articles"
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
@@ -34,7 +33,7 @@ func ChangesOf(a *Amendment, b *codebook.Book) []string {
 	if a.next == nil || b.Language() == codebook.English {
 		return a.Changes
 	}
-	return articles.ChangedArticles(b, a.previous, a.next)
+	return codebook.ChangedArticles(b, a.previous, a.next)
 }
 
 // RelaxedBy returns the deadlines that a has lengthened or abolished, unless a was read from JSON.
@@ -116,7 +115,7 @@ func (c *conductCounter) countAmendments() {
 func describeAmendment(previous, next *hotline.SignedConvention, signers []hotline.Party) Amendment {
 	a := Amendment{Version: next.Version, From: human.FormatDay(next.ValidFrom), Signers: signers,
 		previous: &previous.Convention, next: &next.Convention}
-	a.Changes = articles.ChangedArticles(codebook.Open(codebook.English), a.previous, a.next)
+	a.Changes = codebook.ChangedArticles(codebook.Open(codebook.English), a.previous, a.next)
 	deciders, _ := previous.Deciders(a.next)
 	for _, m := range previous.Parties {
 		p := m.Party

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/articles"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -72,7 +71,7 @@ func (a *Amendment) Changes(b *codebook.Book) (list []string) {
 		}
 	}
 	list = append(list, b.Text("convention.signers", "parties", b.List(signers)))
-	return append(list, articles.ChangedArticles(b, &previous.Convention, a.Convention)...)
+	return append(list, codebook.ChangedArticles(b, &previous.Convention, a.Convention)...)
 }
 
 // SuiteWarning returns a warning if raw is a version of the convention that has a later suite than

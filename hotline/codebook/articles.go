@@ -1,6 +1,6 @@
-// Package articles puts a convention into numbered sentences, and says which of them an amendment
+// Package codebook puts a convention into numbered sentences, and says which of them an amendment
 // changes. Signers and auditors share it, so that both read the same words.
-package articles
+package codebook
 
 import (
 	"cmp"
@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 )
 
 // Article is one numbered term of a convention, in words. A number means the same subject in every
@@ -23,7 +22,7 @@ type Article struct {
 
 // Articles returns all that a version agrees, in the language of b, except what ConventionHeading says.
 // Changes compares these texts, so every signed field must show in them, and exactly.
-func Articles(b *codebook.Book, c *hotline.Convention) []Article {
+func Articles(b *Book, c *hotline.Convention) []Article {
 	w, t := &articleWriter{book: b}, &c.Terms
 	w.add("name", "name", c.Name, "suite", fmt.Sprint(c.Suite), "profile", t.Profile)
 	w.add("members")
@@ -65,7 +64,7 @@ func Articles(b *codebook.Book, c *hotline.Convention) []Article {
 }
 
 // ConventionHeading says which version c is, and from when it is in force.
-func ConventionHeading(b *codebook.Book, c *hotline.Convention) string {
+func ConventionHeading(b *Book, c *hotline.Convention) string {
 	var validFrom time.Time // a draft may have none yet
 	if c.ValidFrom != 0 {
 		validFrom = c.ValidFrom.Std()
@@ -76,7 +75,7 @@ func ConventionHeading(b *codebook.Book, c *hotline.Convention) string {
 
 // ChangedArticles returns a sentence for each article that differs between two versions, or one which says
 // that none does.
-func ChangedArticles(b *codebook.Book, previous, next *hotline.Convention) (list []string) {
+func ChangedArticles(b *Book, previous, next *hotline.Convention) (list []string) {
 	w, before := &articleWriter{book: b}, Articles(b, previous)
 	say := func(name string, x Article) { list = append(list, w.text(name, "number", x.Number, "text", x.Text)) }
 	for _, x := range Articles(b, next) {
@@ -102,13 +101,13 @@ func ChangedArticles(b *codebook.Book, previous, next *hotline.Convention) (list
 
 // articleWriter numbers articles as they are added.
 type articleWriter struct {
-	book   *codebook.Book
+	book   *Book
 	number int
 	list   []Article
 }
 
 func (w *articleWriter) text(name string, args ...string) string {
-	return w.book.Text(codebook.Key("convention."+name), args...)
+	return w.book.Text(Key("convention."+name), args...)
 }
 
 func (w *articleWriter) add(name string, args ...string) {
@@ -179,7 +178,7 @@ func (w *articleWriter) span(ms int64) string {
 	}
 	var parts []string
 	for _, u := range []struct {
-		key codebook.Key
+		key Key
 		ms  int64
 	}{{"unit.day", 86_400_000}, {"unit.hour", 3_600_000}, {"unit.minute", 60_000}} {
 		if ms >= u.ms {
