@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
@@ -38,7 +38,7 @@ func (bin programFolder) exchangeFlashes(t *testing.T) {
 	}
 	xa.awaitEntry(t, accepts(hotline.KindAcknowledgement))
 	xb.awaitEntry(t, accepts(hotline.KindAcknowledgement))
-	if found, exit := bin.auditBoth(t, xa, xb); exit != judge.ExitClean || len(found) > 0 {
+	if found, exit := bin.auditBoth(t, xa, xb); exit != audit.ExitClean || len(found) > 0 {
 		t.Errorf("exit code %d: %+v", exit, found)
 	}
 }
@@ -46,9 +46,9 @@ func (bin programFolder) exchangeFlashes(t *testing.T) {
 // Promise: the audit finds a missing and a late acknowledgement in a log that has no deadlines.
 func (bin programFolder) missDeadline(t *testing.T) {
 	xa, xb := bin.joinBoth(t, time.Second)
-	lapse := func() judge.Observation {
+	lapse := func() audit.Observation {
 		found, exit := bin.auditBoth(t, xa, xb)
-		if exit != judge.ExitTerms || len(found) != 1 || found[0].Code != judge.AcknowledgeOverdue || found[0].Party != "XB" {
+		if exit != audit.ExitTerms || len(found) != 1 || found[0].Code != audit.AcknowledgeOverdue || found[0].Party != "XB" {
 			t.Fatalf("exit code %d: %+v", exit, found)
 		}
 		return found[0]
@@ -174,8 +174,8 @@ func (bin programFolder) joinBoth(t *testing.T, acknowledge time.Duration) (xa, 
 	return parties[0], parties[1]
 }
 
-func (bin programFolder) auditBoth(t *testing.T, xa, xb drivenParty) (found []judge.Observation, exit int) {
-	var report struct{ Observations []judge.Observation }
+func (bin programFolder) auditBoth(t *testing.T, xa, xb drivenParty) (found []audit.Observation, exit int) {
+	var report struct{ Observations []audit.Observation }
 	exit = bin.runJSON(t, &report, "hotline-audit", "replay", "--own-program", "XB", xa.export(t), xb.export(t))
 	return report.Observations, exit
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/ceremony"
@@ -223,7 +223,7 @@ func (x *outvoted) replaceRootKey() {
 		_, err := p.Export(ctx, exports[len(exports)-1])
 		x.must(err)
 	}
-	report, err := judge.Replay(ctx, exports, judge.Options{TempDir: x.t.TempDir()})
+	report, err := audit.Replay(ctx, exports, audit.Options{TempDir: x.t.TempDir()})
 	x.must(err)
 	defer report.Close()
 	var text strings.Builder
@@ -234,7 +234,7 @@ func (x *outvoted) replaceRootKey() {
 			x.t.Errorf("the audit accuses: %+v", o)
 		}
 	}
-	if report.ExitCode() != judge.ExitProtocol || strings.Contains(text.String(), "concerning XC") {
+	if report.ExitCode() != audit.ExitProtocol || strings.Contains(text.String(), "concerning XC") {
 		x.t.Errorf("the audit ends with %d", report.ExitCode())
 	}
 	x.must(contains(text.String(), "either XC broke the rule, or the holder of the key that XA and XB named"))

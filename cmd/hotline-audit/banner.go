@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -32,7 +32,7 @@ type checkResult struct {
 	pinned   bool
 	reworded bool // a text or a count that came with a dossier is not verified
 	// inclusion is the verified proof of one statement, if that is what was checked.
-	inclusion *judge.Inclusion
+	inclusion *audit.Inclusion
 }
 
 // lacksExport reports whether something that was given holds no export. It may be genuine all the
@@ -55,7 +55,7 @@ func (r checkResult) codes() (list []string) {
 	if !r.pinned {
 		list = append(list, "unproven")
 	}
-	if r.exit == judge.ExitProtocol {
+	if r.exit == audit.ExitProtocol {
 		list = append(list, "broken")
 	}
 	if r.reworded {

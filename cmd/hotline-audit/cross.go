@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/internal/tty"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -22,7 +22,7 @@ func newCrossCmd(code *int) *cobra.Command {
 			"a tender or a receipt names a place in the log of its signer. An entry beyond the end of an export is\n" +
 			"not yet shown, an entry that an export hides is not shown, and without a signature nothing is proven.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *judge.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if len(r.Logs) < 2 && len(dirs) < 2 {
 					return errors.New("cross compares two sides: give the export of the other side too")
 				}

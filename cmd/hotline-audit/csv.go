@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -26,7 +26,7 @@ func newCSVCmd(code *int) *cobra.Command {
 				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(render.Tables, ", "))
 			}
 			return in.withAuditReport(cmd, dirs, code,
-				func(out io.Writer, r *judge.Report) error { return render.WriteCSV(r, out, what) })
+				func(out io.Writer, r *audit.Report) error { return render.WriteCSV(r, out, what) })
 		},
 	}
 	c.Flags().StringVar(&what, "what", render.Tables[0], "which table: "+strings.Join(render.Tables, ", "))

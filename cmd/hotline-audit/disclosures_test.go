@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -47,7 +47,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 	readFolder := func(args ...string) string {
 		t.Helper()
 		code, stdout, stderr := runCommand(append(args, dir, "--disclose", "given")...)
-		if code == judge.ExitUnusable || strings.Contains(stderr, "body.txt") {
+		if code == audit.ExitUnusable || strings.Contains(stderr, "body.txt") {
 			t.Fatalf("%v: exit %d: %s", args, code, stderr)
 		}
 		for _, skipped := range []string{"notes.txt", "older", "stray"} {
@@ -87,7 +87,7 @@ func TestFolderOfDisclosuresIsReadWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"given", filepath.Join("given", "stray"), filepath.Join("given", "older")} {
-		if code, _, _ := runCommand("report", dir, "--disclose", path); code != judge.ExitUnusable {
+		if code, _, _ := runCommand("report", dir, "--disclose", path); code != audit.ExitUnusable {
 			t.Errorf("--disclose %s: exit %d", path, code)
 		}
 	}

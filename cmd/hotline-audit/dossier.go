@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
@@ -108,7 +108,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 
 	r.textsDiffer = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts
 	if *code = sum.Exit; r.textsDiffer && r.html == "" {
-		*code = judge.ExitReworded
+		*code = audit.ExitReworded
 	}
 	r.check, sum.Beside = shown, len(r.beside)
 	return r.printSummary(cmd.OutOrStdout(), sum)
@@ -117,7 +117,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*dossier.Dossier, error) {
 	showProgress, hideProgress := newProgressBar(cmd.ErrOrStderr())
 	defer hideProgress()
-	opt := judge.Options{Workers: r.workers, TempDir: r.temp, Progress: showProgress, OwnProgram: r.ownProgram}
+	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: showProgress, OwnProgram: r.ownProgram}
 	var err error
 	if opt.Convention, err = parseConventionID(r.pin); err != nil {
 		return nil, err
@@ -238,7 +238,7 @@ func (r *dossierFlags) writeVerifiedPage(cmd *cobra.Command) error {
 		return err
 	}
 	language, _ := codebook.ParseLanguage(r.lang) // run has checked it
-	return r.withAuditReport(cmd, exports, new(int), func(out io.Writer, report *judge.Report) error {
+	return r.withAuditReport(cmd, exports, new(int), func(out io.Writer, report *audit.Report) error {
 		if err := report.AddDisclosedBodies(exports, bodies); err != nil {
 			return err
 		}
@@ -285,7 +285,7 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *dossier.Dossier) error {
 
 // remarks returns the limits of the result, and then which page to read.
 func (r *dossierFlags) remarks(sum *dossier.Dossier) (lines []string) {
-	if sum.Exit == judge.ExitProtocol {
+	if sum.Exit == audit.ExitProtocol {
 		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, or two clocks differed, so a statement or a time\n"+
 			"in them may not be genuine: the page says which.")
 	}

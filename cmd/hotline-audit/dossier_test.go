@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -37,24 +37,24 @@ func TestDossierCommand(t *testing.T) {
 		err  string
 	}{
 		// its log has no voters
-		{[]string{"dossier", "XA/" + id[:12], "--out", out, dir}, judge.ExitProtocol, "1 entries with their proofs", ""},
-		{[]string{"dossier", "--check", out, "--convention", convention.String()}, judge.ExitProtocol, "is whole", ""},
-		{[]string{"dossier", "--check", out}, judge.ExitProtocol, "NOT PROVEN: that the keys are those of the states", ""},
-		{[]string{"dossier", "--check", out, "--html", filepath.Join(out, "x.html")}, judge.ExitUnusable, "", "outside the dossier"},
-		{[]string{"dossier", "--check", out, "--witness", "x+y"}, judge.ExitUnusable, "", "no verifier key"},
+		{[]string{"dossier", "XA/" + id[:12], "--out", out, dir}, audit.ExitProtocol, "1 entries with their proofs", ""},
+		{[]string{"dossier", "--check", out, "--convention", convention.String()}, audit.ExitProtocol, "is whole", ""},
+		{[]string{"dossier", "--check", out}, audit.ExitProtocol, "NOT PROVEN: that the keys are those of the states", ""},
+		{[]string{"dossier", "--check", out, "--html", filepath.Join(out, "x.html")}, audit.ExitUnusable, "", "outside the dossier"},
+		{[]string{"dossier", "--check", out, "--witness", "x+y"}, audit.ExitUnusable, "", "no verifier key"},
 		{[]string{"dossier", id, "--out", no, dir, "--witness",
-			"witness.example.org+173386f4+BDtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop"}, judge.ExitUnusable, "", "--check and --html"},
-		{[]string{"dossier", id, "--out", no, dir, "--lang", "de"}, judge.ExitUnusable, "", "--lang"},
-		{[]string{"dossier", id, "--out", out, dir}, judge.ExitUnusable, "", "exists already"},
-		{[]string{"dossier", id, "--out", no}, judge.ExitUnusable, "", "at least one export"},
-		{[]string{"dossier", id, dir}, judge.ExitUnusable, "", "--out DIR"},
-		{[]string{"dossier", "00000000", "--out", no, dir}, judge.ExitUnusable, "", "no case"},
-		{[]string{"dossier", "--check", dir}, judge.ExitUnusable, "", "MANIFEST"},
-		{[]string{"dossier", "--check", out, id}, judge.ExitUnusable, "", "nothing else"},
-		{[]string{"dossier", "--check", out, "--convention", strings.Repeat("ab", 32)}, judge.ExitUnusable, "",
+			"witness.example.org+173386f4+BDtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop"}, audit.ExitUnusable, "", "--check and --html"},
+		{[]string{"dossier", id, "--out", no, dir, "--lang", "de"}, audit.ExitUnusable, "", "--lang"},
+		{[]string{"dossier", id, "--out", out, dir}, audit.ExitUnusable, "", "exists already"},
+		{[]string{"dossier", id, "--out", no}, audit.ExitUnusable, "", "at least one export"},
+		{[]string{"dossier", id, dir}, audit.ExitUnusable, "", "--out DIR"},
+		{[]string{"dossier", "00000000", "--out", no, dir}, audit.ExitUnusable, "", "no case"},
+		{[]string{"dossier", "--check", dir}, audit.ExitUnusable, "", "MANIFEST"},
+		{[]string{"dossier", "--check", out, id}, audit.ExitUnusable, "", "nothing else"},
+		{[]string{"dossier", "--check", out, "--convention", strings.Repeat("ab", 32)}, audit.ExitUnusable, "",
 			"unusable export: exports/XA-1/export.json: is of convention"},
-		{[]string{"dossier", "--check", out, "--convention", "x"}, judge.ExitUnusable, "", "--convention"},
-		{[]string{"dossier", id, "--out", no, dir, "--disclose", filepath.Join(no, "x.json")}, judge.ExitUnusable, "", "x.json"},
+		{[]string{"dossier", "--check", out, "--convention", "x"}, audit.ExitUnusable, "", "--convention"},
+		{[]string{"dossier", id, "--out", no, dir, "--disclose", filepath.Join(no, "x.json")}, audit.ExitUnusable, "", "x.json"},
 	} {
 		code, stdout, stderr := runCommand(c.args...)
 		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) ||
@@ -71,11 +71,11 @@ func TestDossierCommand(t *testing.T) {
 		// the command in its README.txt works, but only with the id
 		if args, ok := strings.CutPrefix(strings.TrimSpace(line), "hotline-audit "); ok {
 			ran++
-			if code, _, _ := runCommand(strings.Fields(args)...); code != judge.ExitUnusable {
+			if code, _, _ := runCommand(strings.Fields(args)...); code != audit.ExitUnusable {
 				t.Errorf("%s: exit %d without the id", line, code)
 			}
 			args = strings.Replace(args, " ID ", " "+strings.ToUpper(convention.String())+" ", 1)
-			if code, _, stderr := runCommand(strings.Fields(args)...); code != judge.ExitProtocol || stderr != "" {
+			if code, _, stderr := runCommand(strings.Fields(args)...); code != audit.ExitProtocol || stderr != "" {
 				t.Errorf("%s: exit %d, %s", line, code, stderr)
 			}
 		}
@@ -86,7 +86,7 @@ func TestDossierCommand(t *testing.T) {
 	_, stdout, _ := runCommand("dossier", "--check", out, "--json")
 	var sum dossier.Dossier
 	if err := json.Unmarshal([]byte(stdout), &sum); err != nil || sum.Case != "XA/"+id ||
-		sum.Exit != judge.ExitProtocol || sum.Entries != 1 {
+		sum.Exit != audit.ExitProtocol || sum.Entries != 1 {
 		t.Errorf("%+v, %v", sum, err)
 	}
 }
@@ -128,7 +128,7 @@ func TestCheckApprovesNoChangedWords(t *testing.T) {
 	}
 	code, stdout, stderr := runCommand("dossier", "--check", "d")
 	if !strings.HasPrefix(stdout, "NOT VERIFIED: the words of REPORT.en.html.") || strings.Contains(stdout, "whole") ||
-		strings.Contains(stdout, "Read ") || code != judge.ExitReworded {
+		strings.Contains(stdout, "Read ") || code != audit.ExitReworded {
 		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 	var packed bytes.Buffer

@@ -11,8 +11,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
@@ -27,7 +27,7 @@ type inclusionFlags struct {
 
 // checkedInclusion is a verified proof, with the convention under which it holds.
 type checkedInclusion struct {
-	*judge.Inclusion
+	*audit.Inclusion
 	Convention string `json:"convention"`
 	Pinned     bool   `json:"pinned"` // whether the reader gave the convention's id
 }
@@ -104,7 +104,7 @@ func (o *inclusionFlags) verifyProofFile(file string) (*checkedInclusion, error)
 	case err != nil:
 		return nil, markUnusable(err)
 	}
-	x, err := judge.CheckInclusion(proof, entry, leaf, docs.Convention(), docs.AllDirectories(), o.witnesses)
+	x, err := audit.CheckInclusion(proof, entry, leaf, docs.Convention(), docs.AllDirectories(), o.witnesses)
 	switch {
 	case lacksDirectory(err):
 		return nil, fmt.Errorf("%s: %w", file, err)
@@ -125,17 +125,17 @@ func markUnusable(err error) error {
 }
 
 // independentWitnesses returns the independent parties and outside witnesses that have cosigned.
-func independentWitnesses(x *judge.Inclusion) (list []judge.OutsideWitness) {
+func independentWitnesses(x *audit.Inclusion) (list []audit.OutsideWitness) {
 	for _, w := range x.Witnesses {
 		if w.Independent {
-			list = append(list, judge.OutsideWitness{Name: string(w.Party), Seconds: w.Seconds})
+			list = append(list, audit.OutsideWitness{Name: string(w.Party), Seconds: w.Seconds})
 		}
 	}
 	return append(list, x.Outside...)
 }
 
 // describeInclusion returns the banner's sentences on what was logged, and who confirms it.
-func describeInclusion(book *codebook.Book, x *judge.Inclusion) (list []string) {
+func describeInclusion(book *codebook.Book, x *audit.Inclusion) (list []string) {
 	format := func(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
 	if s := x.Statement; s != nil {
 		kind := book.Word("kind", s.Kind)

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
@@ -197,7 +197,7 @@ func TestInclusionForAnOutsider(t *testing.T) {
 		t.Chdir(c.of.dir)
 		code, out, errs := runCommand(append([]string{"inclusion", "--documents", "documents"}, strings.Fields(c.args)...)...)
 		if code != c.code || !strings.Contains(out+errs, c.want) || strings.Count(errs, "\n") > 1 ||
-			(code != judge.ExitClean) != (out == "") {
+			(code != audit.ExitClean) != (out == "") {
 			t.Errorf("%s: exit %d, %s%s; want %d, %s", c.args, code, out, errs, c.code, c.want)
 		}
 	}
@@ -205,7 +205,7 @@ func TestInclusionForAnOutsider(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(three.dir)
-	if code, _, errs := runCommand("inclusion", "--documents", "documents", "good", "--entry", "entry"); code != judge.ExitUnusable ||
+	if code, _, errs := runCommand("inclusion", "--documents", "documents", "good", "--entry", "entry"); code != audit.ExitUnusable ||
 		!strings.Contains(errs, "no directory of XA") {
 		t.Errorf("without XA's directory: exit %d, %s", code, errs)
 	}
@@ -230,7 +230,7 @@ func TestInclusionUnderAnotherScope(t *testing.T) {
 // Promise: the proof of an exercise's warning cannot pass for that of a real one.
 func TestInclusionMarksAnExercise(t *testing.T) {
 	for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise} {
-		x := &judge.Inclusion{Party: "XA", Statement: &judge.Shown{Kind: "alert", From: "XA", Status: status}}
+		x := &audit.Inclusion{Party: "XA", Statement: &audit.Shown{Kind: "alert", From: "XA", Status: status}}
 		var text strings.Builder
 		if err := render.WriteInclusion(x, &text); err != nil {
 			t.Fatal(err)
@@ -274,8 +274,8 @@ func TestInclusionAfterANewLogKey(t *testing.T) {
 			t.Errorf("%s: exit %d, %s%s", file, code, errs, raw)
 		}
 	}
-	check("rotated", judge.ExitUnusable, "unchecked", true)
+	check("rotated", audit.ExitUnusable, "unchecked", true)
 	o.put("documents/XA-2.cbor", a.SignDirectory(directory))
-	check("rotated", judge.ExitClean, "unwitnessed", false)
-	check("forged", judge.ExitUnusable, "refused", false)
+	check("rotated", audit.ExitClean, "unwitnessed", false)
+	check("forged", audit.ExitUnusable, "refused", false)
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 )
@@ -23,7 +23,7 @@ func newJSONCmd(code *int) *cobra.Command {
 	})
 }
 
-func writeFullJSON(out io.Writer, r *judge.Report) error {
+func writeFullJSON(out io.Writer, r *audit.Report) error {
 	figures, err := tally.NewStatistics(r)
 	if err != nil {
 		return err
@@ -35,7 +35,7 @@ func writeFullJSON(out io.Writer, r *judge.Report) error {
 	}{
 		{"replay", func(w io.Writer) error { return render.WriteJSON(r, w) }},
 		{"verdicts", func(w io.Writer) error {
-			return render.WriteVerdictsJSON(r, w, func(*judge.Verdict) bool { return true })
+			return render.WriteVerdictsJSON(r, w, func(*audit.Verdict) bool { return true })
 		}},
 		{"cross", func(w io.Writer) error { return render.WriteCrossCheckJSON(r, w) }},
 		{"stats", func(w io.Writer) error { return render.WriteCountsJSON(figures, w) }},

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // auditFlags holds the flags that all commands over exports share.
@@ -37,7 +37,7 @@ func (in *auditFlags) overExports(c *cobra.Command) *cobra.Command {
 }
 
 // runAudit returns the RunE of a command that only writes the report.
-func (in *auditFlags) runAudit(code *int, write func(io.Writer, *judge.Report) error) func(*cobra.Command, []string) error {
+func (in *auditFlags) runAudit(code *int, write func(io.Writer, *audit.Report) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, paths []string) error { return in.withAuditReport(cmd, paths, code, write) }
 }
 
@@ -154,15 +154,15 @@ func (e renamedError) Unwrap() error { return e.error }
 // withAuditReport audits the exports in paths together, sets the exit code, and calls write with
 // the standard output and the report.
 func (in *auditFlags) withAuditReport(cmd *cobra.Command, paths []string, exitCode *int,
-	write func(io.Writer, *judge.Report) error) error {
+	write func(io.Writer, *audit.Report) error) error {
 	return in.withExports(cmd, paths, func(exports *export.Gathered) error {
 		return in.audit(cmd, exports, exitCode, write)
 	})
 }
 
 func (in *auditFlags) audit(cmd *cobra.Command, exports *export.Gathered, exitCode *int,
-	write func(io.Writer, *judge.Report) error) error {
-	opt := judge.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
+	write func(io.Writer, *audit.Report) error) error {
+	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
 		OwnProgram: in.ownProgram, Forks: exports.Forks, SkipDisclosure: in.disclosed.skip}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
@@ -173,7 +173,7 @@ func (in *auditFlags) audit(cmd *cobra.Command, exports *export.Gathered, exitCo
 	}
 	showProgress, hideProgress := newProgressBar(cmd.ErrOrStderr())
 	opt.Progress = showProgress
-	report, err := judge.Replay(cmd.Context(), exports.Dirs, opt)
+	report, err := audit.Replay(cmd.Context(), exports.Dirs, opt)
 	hideProgress()
 	if err != nil {
 		return err

@@ -20,15 +20,15 @@ import (
 	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	judge.TuneMemory() // process-wide memory settings are safe: this process only audits
+	audit.TuneMemory() // process-wide memory settings are safe: this process only audits
 	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
@@ -36,14 +36,14 @@ func main() {
 
 // run runs the command line and returns the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	code := judge.ExitClean
+	code := audit.ExitClean
 	root := newRootCmd(&code)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	if cmd, err := root.ExecuteContextC(ctx); err != nil {
 		fmt.Fprint(stderr, hotline.ErrorLine("hotline-audit", help.WithSuggestion(err, cmd, args)))
-		return judge.ExitUnusable
+		return audit.ExitUnusable
 	}
 	return code
 }
@@ -75,7 +75,7 @@ func newReplayCmd(code *int) *cobra.Command {
 		Use:   "replay DIR...",
 		Short: "audit the exports in these directories together",
 		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.",
-		RunE: in.runAudit(code, func(out io.Writer, r *judge.Report) error {
+		RunE: in.runAudit(code, func(out io.Writer, r *audit.Report) error {
 			if asJSON {
 				return render.WriteJSON(r, out)
 			}

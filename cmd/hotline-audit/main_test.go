@@ -11,8 +11,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -70,16 +70,16 @@ func TestExitCodes(t *testing.T) {
 		out  string
 		err  string
 	}{
-		{[]string{"replay", good}, judge.ExitClean, "That is no all-clear", ""},
-		{[]string{"replay", good, "--convention", id.String()}, judge.ExitClean, "as demanded", ""},
-		{[]string{"replay", bad}, judge.ExitProtocol, "decision-differs", ""},
-		{[]string{"replay", good, "--convention", strings.Repeat("ab", 32)}, judge.ExitUnusable, "", "export.json"},
-		{[]string{"replay", good, "--convention", "ab"}, judge.ExitUnusable, "", "--convention"},
-		{[]string{"replay", filepath.Join(good, "missing")}, judge.ExitUnusable, "", "missing"},
-		{[]string{"replay"}, judge.ExitUnusable, "", "requires at least 1 arg"},
-		{[]string{"reply", good}, judge.ExitUnusable, "", "unknown command"},
-		{[]string{"version"}, judge.ExitClean, "protocol 1", ""},
-		{[]string{"completion", "bash"}, judge.ExitClean, "hotline-audit", ""},
+		{[]string{"replay", good}, audit.ExitClean, "That is no all-clear", ""},
+		{[]string{"replay", good, "--convention", id.String()}, audit.ExitClean, "as demanded", ""},
+		{[]string{"replay", bad}, audit.ExitProtocol, "decision-differs", ""},
+		{[]string{"replay", good, "--convention", strings.Repeat("ab", 32)}, audit.ExitUnusable, "", "export.json"},
+		{[]string{"replay", good, "--convention", "ab"}, audit.ExitUnusable, "", "--convention"},
+		{[]string{"replay", filepath.Join(good, "missing")}, audit.ExitUnusable, "", "missing"},
+		{[]string{"replay"}, audit.ExitUnusable, "", "requires at least 1 arg"},
+		{[]string{"reply", good}, audit.ExitUnusable, "", "unknown command"},
+		{[]string{"version"}, audit.ExitClean, "protocol 1", ""},
+		{[]string{"completion", "bash"}, audit.ExitClean, "hotline-audit", ""},
 	} {
 		code, out, errs := runCommand(c.args...)
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) ||
@@ -94,17 +94,17 @@ func TestJSON(t *testing.T) {
 	dir, id := writeTestExport(t, nil)
 	code, out, _ := runCommand("replay", "--json", dir)
 	var got struct {
-		judge.Report
+		audit.Report
 		Conduct    tally.Conduct     `json:"conduct"`
-		Statements []judge.Statement `json:"statements"`
-		Chronology []judge.Event     `json:"chronology"`
+		Statements []audit.Statement `json:"statements"`
+		Chronology []audit.Event     `json:"chronology"`
 	}
 	d := json.NewDecoder(strings.NewReader(out))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&got); err != nil {
 		t.Fatalf("%v in %s", err, out)
 	}
-	if code != judge.ExitClean || got.Convention != id.String() || len(got.Chronology) != 4 || len(got.Logs) != 1 || got.Statements == nil {
+	if code != audit.ExitClean || got.Convention != id.String() || len(got.Chronology) != 4 || len(got.Logs) != 1 || got.Statements == nil {
 		t.Errorf("exit %d, %+v", code, got)
 	}
 }
@@ -121,7 +121,7 @@ func TestProofOfAFork(t *testing.T) {
 	proofs := filepath.Join(t.TempDir(), "proofs")
 	code, out, errs := runCommand("replay", one, two, "--proofs", proofs)
 	list, err := filepath.Glob(filepath.Join(proofs, "fork-XA-1-*.proof"))
-	if err != nil || len(list) != 1 || code != judge.ExitProtocol || !strings.Contains(out, filepath.Base(list[0])) {
+	if err != nil || len(list) != 1 || code != audit.ExitProtocol || !strings.Contains(out, filepath.Base(list[0])) {
 		t.Fatalf("exit %d, %v, %v, %s%s", code, list, err, out, errs)
 	}
 	none := filepath.Join(one, "checkpoint")
@@ -131,15 +131,15 @@ func TestProofOfAFork(t *testing.T) {
 		out  string
 		err  string
 	}{
-		{[]string{"proof", list[0]}, judge.ExitClean, "comes from the file itself", ""},
-		{[]string{"proof", list[0], "--convention", id.String()}, judge.ExitClean,
+		{[]string{"proof", list[0]}, audit.ExitClean, "comes from the file itself", ""},
+		{[]string{"proof", list[0], "--convention", id.String()}, audit.ExitClean,
 			"XA signed two heads of its log, generation 1. Both cannot be heads of one append-only log", ""},
-		{[]string{"proof", "--json", list[0]}, judge.ExitClean, `"party":"XA"`, ""},
-		{[]string{"proof", list[0], "--convention", strings.Repeat("ab", 32)}, judge.ExitUnusable, "", "which was demanded"},
-		{[]string{"proof", none}, judge.ExitUnusable, "", "proves nothing"},
-		{[]string{"proof", none, list[0]}, judge.ExitUnusable, "XA signed two heads", "proves nothing"},
-		{[]string{"proof", list[0], "--convention", "ab"}, judge.ExitUnusable, "", "--convention"},
-		{[]string{"proof"}, judge.ExitUnusable, "", "requires at least 1 arg"},
+		{[]string{"proof", "--json", list[0]}, audit.ExitClean, `"party":"XA"`, ""},
+		{[]string{"proof", list[0], "--convention", strings.Repeat("ab", 32)}, audit.ExitUnusable, "", "which was demanded"},
+		{[]string{"proof", none}, audit.ExitUnusable, "", "proves nothing"},
+		{[]string{"proof", none, list[0]}, audit.ExitUnusable, "XA signed two heads", "proves nothing"},
+		{[]string{"proof", list[0], "--convention", "ab"}, audit.ExitUnusable, "", "--convention"},
+		{[]string{"proof"}, audit.ExitUnusable, "", "requires at least 1 arg"},
 	} {
 		code, out, errs := runCommand(c.args...)
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(errs, c.err) ||
@@ -153,7 +153,7 @@ func TestProofOfAFork(t *testing.T) {
 // the terminal's cursor.
 func TestErrorsArePrintable(t *testing.T) {
 	for _, args := range [][]string{{"replay", "--from\x1b[2J", "x"}, {"proof", "a\x1b[2J\xff"}, {"\x1b[2J"}, {"replay", "a\x1b[2J\xff"}} {
-		if code, _, stderr := runCommand(args...); code != judge.ExitUnusable || !utf8.ValidString(stderr) ||
+		if code, _, stderr := runCommand(args...); code != audit.ExitUnusable || !utf8.ValidString(stderr) ||
 			strings.Contains(stderr, "\x1b") || strings.Count(stderr, "\n") != 1 {
 			t.Errorf("%q: exit code %d, %q", args, code, stderr)
 		}

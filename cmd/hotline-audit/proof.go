@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -26,11 +26,11 @@ func newProofCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			proofs := []*judge.ForkProof{}
+			proofs := []*audit.ForkProof{}
 			for _, name := range files {
-				p, err := judge.ReadForkProof(name, id)
+				p, err := audit.ReadForkProof(name, id)
 				if err != nil {
-					*code = judge.ExitUnusable
+					*code = audit.ExitUnusable
 					fmt.Fprint(cmd.ErrOrStderr(), hotline.ErrorLine("hotline-audit", err.Error()))
 					continue
 				}

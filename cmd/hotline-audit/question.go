@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -26,7 +26,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *judge.Report) error {
+			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *audit.Report) error {
 				bodies := append(bodies, in.disclosed.files...)
 				counts, unread, err := r.CountDisclosedQuestions(bodies)
 				if err != nil {

@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 )
@@ -65,7 +65,7 @@ func (in *reportFlags) run(cmd *cobra.Command, paths []string, code *int) (err e
 	if !ok {
 		return fmt.Errorf("--lang: %q is not one of %s", in.lang, languageList())
 	}
-	var selection judge.Selection
+	var selection audit.Selection
 	if selection.From, selection.Until, err = parsePeriod(in.from, in.to); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (in *reportFlags) run(cmd *cobra.Command, paths []string, code *int) (err e
 			}
 			selection.Case = id.Key()
 		}
-		return in.audit(cmd, exports, code, func(out io.Writer, whole *judge.Report) error {
+		return in.audit(cmd, exports, code, func(out io.Writer, whole *audit.Report) error {
 			if err := whole.AddDisclosedBodies(exports.Dirs, in.disclosed.files); err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -54,7 +54,7 @@ func newReviewCmd(code *int) *cobra.Command {
 			if !ok {
 				return fmt.Errorf("--lang: %q is not one of %s", flags.lang, languageList())
 			}
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *judge.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				s, err := tally.NewReview(r, articles, from, until)
 				if err != nil {
 					return err

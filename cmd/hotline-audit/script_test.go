@@ -13,8 +13,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -49,19 +49,19 @@ func TestJSONOfDutiesAndSides(t *testing.T) {
 		}
 	}
 	var duties struct {
-		judge.Report
-		Verdicts []judge.Verdict `json:"verdicts"`
+		audit.Report
+		Verdicts []audit.Verdict `json:"verdicts"`
 	}
 	decode(&duties, "verdicts", "--json", filepath.Join(story, "XA"), filepath.Join(story, "XB"))
 	if len(duties.Logs) != 2 || len(duties.Verdicts) != 9 || duties.Report.Provable.Notifications != 1 {
 		t.Errorf("%d logs, %d verdicts, %+v", len(duties.Logs), len(duties.Verdicts), duties.Report.Provable)
 	}
 	var sides struct {
-		judge.Report
-		Gaps []judge.Gap `json:"gaps"`
+		audit.Report
+		Gaps []audit.Gap `json:"gaps"`
 	}
 	decode(&sides, "cross", "--json", filepath.Join(story, "XA"), filepath.Join(story, "XB-bare"))
-	if len(sides.Exchanges) != 2 || len(sides.Gaps) == 0 || sides.Gaps[0].State != judge.LeftOut || sides.Gaps[0].Text == "" {
+	if len(sides.Exchanges) != 2 || len(sides.Gaps) == 0 || sides.Gaps[0].State != audit.LeftOut || sides.Gaps[0].Text == "" {
 		t.Errorf("%+v, %+v", sides.Exchanges, sides.Gaps)
 	}
 	var all struct{ Replay, Verdicts, Cross, Stats json.RawMessage }

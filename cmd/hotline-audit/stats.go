@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/internal/tty"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 )
@@ -16,7 +16,7 @@ func newStatsCmd(code *int) *cobra.Command {
 	var in auditFlags
 	var asJSON bool
 	var from, to string
-	var period judge.Selection
+	var period audit.Selection
 	c := &cobra.Command{
 		Use:   "stats DIR...",
 		Short: "figures without content, fit for publication",
@@ -31,7 +31,7 @@ func newStatsCmd(code *int) *cobra.Command {
 			period.From, period.Until, err = parsePeriod(from, to)
 			return err
 		},
-		RunE: in.runAudit(code, func(out io.Writer, whole *judge.Report) error {
+		RunE: in.runAudit(code, func(out io.Writer, whole *audit.Report) error {
 			r, err := whole.Selected(period)
 			if err != nil {
 				return err

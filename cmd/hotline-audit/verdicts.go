@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -19,7 +19,7 @@ type verdictFilter struct {
 	late          bool
 }
 
-func (c *verdictFilter) matches(v *judge.Verdict) bool {
+func (c *verdictFilter) matches(v *audit.Verdict) bool {
 	_, id, _ := strings.Cut(v.Case, "/")
 	return (strings.HasPrefix(v.Case, c.inCase) || strings.HasPrefix(id, c.inCase)) &&
 		(c.party == "" || v.Concerns(hotline.Party(c.party))) && (!c.late || v.Overdue)
@@ -40,7 +40,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
 			}
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *judge.Report) error {
+			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if asJSON {
 					return render.WriteVerdictsJSON(r, out, which.matches)
 				}

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -184,7 +184,7 @@ func TestReportShowsEveryChangedTerm(t *testing.T) {
 			}
 		}
 	}
-	if got := conductIn(t, r, judge.Selection{}).Amendments; slices.ContainsFunc(got, func(a tally.Amendment) bool { return a.Outvoted != nil }) {
+	if got := conductIn(t, r, audit.Selection{}).Amendments; slices.ContainsFunc(got, func(a tally.Amendment) bool { return a.Outvoted != nil }) {
 		t.Errorf("an accession, or a member without a vote, counts as outvoting: %+v", got)
 	}
 }
@@ -220,14 +220,14 @@ func TestMissedDeadlineNamesItsAmendment(t *testing.T) {
 	}
 	dirs := w.exports()
 	r := audited(t, dirs...)
-	conduct := conductIn(t, r, judge.Selection{})
+	conduct := conductIn(t, r, audit.Selection{})
 	for p, signed := range map[hotline.Party]bool{"XB": true, "XC": false} {
-		want := []tally.ShortenedCount{{Shortening: judge.Shortening{Version: 2, Before: 10 * minute, Term: 3 * second, Signed: signed}, Count: 1}}
+		want := []tally.ShortenedCount{{Shortening: audit.Shortening{Version: 2, Before: 10 * minute, Term: 3 * second, Signed: signed}, Count: 1}}
 		if got := shortenedIn(conduct, p); !slices.Equal(got, want) {
 			t.Errorf("%s has %+v, want %+v", p, got, want)
 		}
 	}
-	if got := fmt.Sprint(conduct.Amendments[0].Unsigned, conduct.Amendments[1].Unsigned); got != "[XC] []" || r.ExitCode() != judge.ExitTerms {
+	if got := fmt.Sprint(conduct.Amendments[0].Unsigned, conduct.Amendments[1].Unsigned); got != "[XC] []" || r.ExitCode() != audit.ExitTerms {
 		t.Errorf("not signed by %s; exit code %d", got, r.ExitCode())
 	}
 	says := "(before: 10 min; after: 3 s). XC did not sign that version."
@@ -256,7 +256,7 @@ func TestBackdatedAmendmentShortensNothingEarlier(t *testing.T) {
 		acknowledgingFlashIn(2 * second)(c)
 		c.ValidFrom = began
 	}, a, b)
-	if got := shortenedIn(conductIn(t, audited(t, w.exports()...), judge.Selection{}), "XC"); got != nil {
+	if got := shortenedIn(conductIn(t, audited(t, w.exports()...), audit.Selection{}), "XC"); got != nil {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -273,7 +273,7 @@ func TestExpelledPartyIsMarked(t *testing.T) {
 	w.amend(removing("XC"), a, b)
 	r := audited(t, w.exports()...)
 	got := map[hotline.Party]string{}
-	for _, p := range conductIn(t, r, judge.Selection{}).Parties {
+	for _, p := range conductIn(t, r, audit.Selection{}).Parties {
 		f := p.Findings[slices.IndexFunc(p.Findings, func(f tally.Finding) bool { return f.Code == "no-outcome" })]
 		got[p.Party] = fmt.Sprint(p.LeftIn, f.NotYetDue, f.AfterLeaving)
 	}
@@ -281,14 +281,14 @@ func TestExpelledPartyIsMarked(t *testing.T) {
 		t.Errorf("left in, not yet due, and after leaving are %v, want %v", got, want)
 	}
 	for v, err := range r.Verdicts() {
-		if err != nil || v.Class == hotline.DutyReply && (v.Outcome == judge.Lifted) != (v.Peer == "XC") {
+		if err != nil || v.Class == hotline.DutyReply && (v.Outcome == audit.Lifted) != (v.Peer == "XC") {
 			t.Errorf("the reply of %s to %s is %s; %v", v.Party, v.Peer, v.Outcome, err)
 		}
 	}
 	left := codebook.Open(codebook.English).Text("audit.left", "party", "XC", "version", "2")
 	wantText(t, conclusionOf(t, r), "XC°", left, "Article 2.XC is removed")
 	wantText(t, pageOf(t, r), "XC</bdi>°", left)
-	if p := conductIn(t, r, judge.Selection{Until: beforeLeaving}).Parties[2]; p.LeftIn != 0 {
+	if p := conductIn(t, r, audit.Selection{Until: beforeLeaving}).Parties[2]; p.LeftIn != 0 {
 		t.Errorf("an earlier period has %+v", p)
 	}
 }
@@ -303,7 +303,7 @@ func TestTermsThatApplied(t *testing.T) {
 	w.pass(minute)
 	a.askToStop("XB")
 	whole := audited(t, a.export())
-	for s, want := range map[judge.Selection][2]bool{{}: {true, true}, {Until: amended}: {true, false}, {From: amended}: {false, true}} {
+	for s, want := range map[audit.Selection][2]bool{{}: {true, true}, {Until: amended}: {true, false}, {From: amended}: {false, true}} {
 		r, err := whole.Selected(s)
 		if err != nil {
 			t.Fatal(err)
@@ -324,7 +324,7 @@ func TestTermsThatApplied(t *testing.T) {
 }
 
 // openingOf returns what a report says before its list of attacks.
-func openingOf(t *testing.T, r *judge.Report) string {
+func openingOf(t *testing.T, r *audit.Report) string {
 	t.Helper()
 	opening, _, _ := strings.Cut(conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.attacks"))
 	return opening
@@ -347,10 +347,10 @@ func TestOverdueReplyStaysUndoneWhenTheAskerLeaves(t *testing.T) {
 	r := audited(t, w.exports()...)
 	isLifted := false
 	for v, err := range r.Verdicts() {
-		isLifted = isLifted || err == nil && v.Class == hotline.DutyReply && v.Overdue && v.Outcome == judge.Lifted
+		isLifted = isLifted || err == nil && v.Class == hotline.DutyReply && v.Overdue && v.Outcome == audit.Lifted
 	}
 	isUndone := func(f tally.Finding) bool { return f.Code == "not-done" && f.Duty == hotline.DutyReply.String() }
-	if got := conductIn(t, r, judge.Selection{}).Parties[0].Findings; !isLifted || !slices.ContainsFunc(got, isUndone) {
+	if got := conductIn(t, r, audit.Selection{}).Parties[0].Findings; !isLifted || !slices.ContainsFunc(got, isUndone) {
 		t.Errorf("lifted: %v; XA has %+v", isLifted, got)
 	}
 }

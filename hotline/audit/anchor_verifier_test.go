@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // Promise: both verifiers judge the same anchors alike. The cases are a valid anchor in the logs of
@@ -36,14 +36,14 @@ func TestTheOtherVerifierJudgesAnchors(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		dir  string
-		code judge.Code
+		code audit.Code
 	}{
 		{"good, of the sender", a.export(), ""},
 		{"good, of the receiver", b.export(), ""},
-		{"forged cosignature", with(other), judge.SignatureInvalid},
-		{"no form", with(anchor[:len(anchor)-1]), judge.EntryMalformed},
-		{"beyond its entry", with(later), judge.DecisionDiffers},
-		{"another tree", two.export(), judge.Fork},
+		{"forged cosignature", with(other), audit.SignatureInvalid},
+		{"no form", with(anchor[:len(anchor)-1]), audit.EntryMalformed},
+		{"beyond its entry", with(later), audit.DecisionDiffers},
+		{"another tree", two.export(), audit.Fork},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if s := bothJudge(t, node, c.dir); first(s.Observations) != c.code {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
@@ -57,15 +57,15 @@ func TestArchiveCannotDenyAnAcknowledgement(t *testing.T) {
 	for _, x := range []struct {
 		what string
 		dir  string
-		code judge.Code
+		code audit.Code
 	}{
 		{"complete", archive(ack, text), ""},
-		{"without the acknowledgement", archive(text), judge.NotInArchive},
+		{"without the acknowledgement", archive(text), audit.NotInArchive},
 		{"ended before the text", archive(ack), ""},
 	} {
 		t.Run(x.what, func(t *testing.T) {
 			dirs := map[hotline.Party][]string{"XD": {x.dir}}
-			r, err := judge.Replay(t.Context(), []string{export}, judge.Options{TempDir: t.TempDir(), Archives: dirs})
+			r, err := audit.Replay(t.Context(), []string{export}, audit.Options{TempDir: t.TempDir(), Archives: dirs})
 			if err != nil {
 				t.Fatal(err)
 			}

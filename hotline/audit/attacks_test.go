@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -145,7 +145,7 @@ func TestReportBeginsWithTheAttackThatDidNotEnd(t *testing.T) {
 			parts = strings.Split(attacks, "\n\n")
 			wantText(t, parts[1], story.first...)
 			honest := name == "warning"
-			if conductIn(t, r, judge.Selection{}).AllClear != honest || (r.ExitCode() == judge.ExitClean) != honest {
+			if conductIn(t, r, audit.Selection{}).AllClear != honest || (r.ExitCode() == audit.ExitClean) != honest {
 				t.Errorf("exit code %d:\n%s", r.ExitCode(), text)
 			}
 			if !honest {
@@ -211,7 +211,7 @@ func TestPassedOnRequestIsToldOnce(t *testing.T) {
 	w, a, b, _ := newTrio(t, terms())
 	onward := b.say(b.passOn(a.askToStop("XB"), "XC"))
 	r := audited(t, w.exports()...)
-	for selection, want := range map[judge.Selection]string{{}: "XA", {Case: onward.InCase().Key()}: "XB"} {
+	for selection, want := range map[audit.Selection]string{{}: "XA", {Case: onward.InCase().Key()}: "XB"} {
 		view, err := r.Selected(selection)
 		if err != nil {
 			t.Fatal(err)

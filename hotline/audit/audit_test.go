@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // promptStory returns a story in which every duty is done in time.
@@ -35,7 +35,7 @@ func TestPromptStoryHasNothingToObserve(t *testing.T) {
 	for _, dirs := range [][]string{{a}, {b}, {a, b}, {b, a}} {
 		r := audited(t, dirs...)
 		wantFound(t, r)
-		if r.ExitCode() != judge.ExitClean {
+		if r.ExitCode() != audit.ExitClean {
 			t.Errorf("exit code %d", r.ExitCode())
 		}
 		for _, l := range r.Logs {

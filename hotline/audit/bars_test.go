@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/testnet/quick"
 )
@@ -27,7 +27,7 @@ func (p *peer) correctRequest(q *hotline.Statement) *hotline.Statement {
 	return anew
 }
 
-func reviewSince(t *testing.T, r *judge.Report, w *world, began hotline.Time) *tally.Review {
+func reviewSince(t *testing.T, r *audit.Report, w *world, began hotline.Time) *tally.Review {
 	t.Helper()
 	s, err := tally.NewReview(r, nil, began, w.now+1)
 	if err != nil {
@@ -89,7 +89,7 @@ func TestFalseDoneOnATrail(t *testing.T) {
 			t.Errorf("the findings are %q", got)
 		}
 		alone := audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q))
-		if got := findingsOf(conductIn(t, alone, judge.Selection{}), "XC"); !strings.Contains(got, "done-on-trail") {
+		if got := findingsOf(conductIn(t, alone, audit.Selection{}), "XC"); !strings.Contains(got, "done-on-trail") {
 			t.Errorf("in the first case alone: %q", got)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 )
@@ -92,15 +92,15 @@ func verifyRate(b *testing.B) float64 {
 // BenchmarkReplay prints the entries and signatures a second in a replay of 100,000 entries, next
 // to the machine's plain rate of verifying, measured before and after the replay.
 func BenchmarkReplay(b *testing.B) {
-	defer judge.TuneMemory()()
+	defer audit.TuneMemory()()
 	dir, entries, signatures := longLog(b, 100_000)
 	before := verifyRate(b)
 	for b.Loop() {
-		r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: b.TempDir()})
+		r, err := audit.Replay(context.Background(), []string{dir}, audit.Options{TempDir: b.TempDir()})
 		if err != nil {
 			b.Fatal(err)
 		}
-		if r.ExitCode() != judge.ExitClean {
+		if r.ExitCode() != audit.ExitClean {
 			b.Fatal(observationCodes(r))
 		}
 		r.Close()
@@ -115,7 +115,7 @@ func BenchmarkReplay(b *testing.B) {
 
 // BenchmarkPage prints the time for the HTML page of 2,000 cases, next to the time for the audit.
 func BenchmarkPage(b *testing.B) {
-	defer judge.TuneMemory()()
+	defer audit.TuneMemory()()
 	w := newWorld(b, terms(), "XA", "XB")
 	for range 2000 {
 		alert := w.alertTo("XA", []hotline.Party{"XB"}, []hotline.Party{"XB"})
@@ -124,7 +124,7 @@ func BenchmarkPage(b *testing.B) {
 		w.at("XB").acknowledge(alert)
 	}
 	began := time.Now()
-	r, err := judge.Replay(context.Background(), []string{w.at("XA").export(), w.at("XB").export()}, judge.Options{TempDir: b.TempDir()})
+	r, err := audit.Replay(context.Background(), []string{w.at("XA").export(), w.at("XB").export()}, audit.Options{TempDir: b.TempDir()})
 	if err != nil {
 		b.Fatal(err)
 	}

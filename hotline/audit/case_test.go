@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/quick"
 )
@@ -69,7 +69,7 @@ func TestCaseExportsOfThreeParties(t *testing.T) {
 			for _, o := range r.Observations {
 				got = append(got, fmt.Sprint(o.Party, " ", o.Entry))
 			}
-			if !slices.Equal(got, want) || r.ExitCode() == judge.ExitProtocol {
+			if !slices.Equal(got, want) || r.ExitCode() == audit.ExitProtocol {
 				t.Errorf("%s, case %s: observed %+v, want those of entries %v", code, id, r.Observations, want)
 			}
 			if l := r.Logs[0]; l.Decided != l.Shown || l.Shown == l.Size || l.Kind != export.Case || l.Case != id.Key() {
@@ -98,7 +98,7 @@ func caseOfPairs(t *testing.T, p *peer, full string, id hotline.CaseID) {
 			continue
 		}
 		r := audited(t, dir)
-		if l := r.Logs[0]; r.ExitCode() == judge.ExitProtocol || l.Decided != l.Shown || l.With != with || l.Case != id.Key() {
+		if l := r.Logs[0]; r.ExitCode() == audit.ExitProtocol || l.Decided != l.Shown || l.With != with || l.Case != id.Key() {
 			t.Errorf("%s, case %s with %s: %+v %+v", p.Code, id, with, l, r.Observations)
 		}
 	}
@@ -127,7 +127,7 @@ func TestCaseExportsCrossCheck(t *testing.T) {
 			}
 		}
 		for _, o := range r.Observations {
-			if o.Class == judge.Protocol {
+			if o.Class == audit.Protocol {
 				t.Errorf("%v: %+v", dirs, o)
 			}
 		}
@@ -161,7 +161,7 @@ func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 		switch x := content.(type) {
 		case *hotline.Due:
 			tried[e.Type]++
-			if r := audited(t, dir()); r.ExitCode() != judge.ExitProtocol {
+			if r := audited(t, dir()); r.ExitCode() != audit.ExitProtocol {
 				t.Errorf("the hidden deadline %+v in entry %d goes unnoticed", x, i)
 			}
 		case *hotline.Sent:
@@ -169,10 +169,10 @@ func TestHiddenEntryOfACaseIsObserved(t *testing.T) {
 				continue
 			}
 			r := audited(t, append([]string{dir()}, others...)...)
-			if r.ExitCode() != judge.ExitProtocol {
+			if r.ExitCode() != audit.ExitProtocol {
 				t.Errorf("the hidden statement in entry %d goes unnoticed: %+v", i, r.Observations)
 			}
-			if slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.NotShown && o.Entry == uint64(i) }) {
+			if slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.Code == audit.NotShown && o.Entry == uint64(i) }) {
 				tried[e.Type]++ // through a tender in the addressee's log
 			}
 		}
@@ -207,7 +207,7 @@ func TestRejectOutsideOfItsCaseIsShown(t *testing.T) {
 		dir := caseOf(t, p.export(), toB)
 		r := audited(t, dir)
 		l := r.Logs[0]
-		if r.ExitCode() == judge.ExitProtocol || l.Decided != l.Shown {
+		if r.ExitCode() == audit.ExitProtocol || l.Decided != l.Shown {
 			t.Errorf("%s: %+v %+v", p.Code, l, r.Observations)
 		}
 		rejects := 0
@@ -226,7 +226,7 @@ func TestRejectOutsideOfItsCaseIsShown(t *testing.T) {
 	// Without the reject the delivery would still be open, and its deadline missing.
 	dir := caseOf(t, b.export(), toB)
 	at := last(t, b.entries, hotline.EntryReceived)
-	if r := audited(t, hideIn(t, dir, uint64(at))); r.ExitCode() != judge.ExitProtocol {
+	if r := audited(t, hideIn(t, dir, uint64(at))); r.ExitCode() != audit.ExitProtocol {
 		t.Error("the hidden reject goes unnoticed")
 	}
 }

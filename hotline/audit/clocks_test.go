@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -26,7 +26,7 @@ func (w *world) withClockOffset(offset hotline.Time, act func()) {
 
 // wantEach fails unless the report has exactly these observations, each of class protocol and with
 // both parties in its text.
-func wantEach(t *testing.T, r *judge.Report, want ...string) {
+func wantEach(t *testing.T, r *audit.Report, want ...string) {
 	t.Helper()
 	wantFound(t, r, want...)
 	for _, o := range r.Observations {
@@ -35,7 +35,7 @@ func wantEach(t *testing.T, r *judge.Report, want ...string) {
 			t.Errorf("its words name not both sides: %+v", o)
 		}
 	}
-	if r.ExitCode() != judge.ExitProtocol {
+	if r.ExitCode() != audit.ExitProtocol {
 		t.Errorf("exit code %d", r.ExitCode())
 	}
 }
@@ -58,7 +58,7 @@ func TestEarlyCosignatureNamesItsWitnessToo(t *testing.T) {
 	if o := r.Observations[0]; o.Entry != last {
 		t.Errorf("it stands at entry %d, want the last under the cosignature, %d", o.Entry, last)
 	}
-	wantInterval(t, r, "XA", last, judge.Interval{Before: w.now - 60*minute + 999, BeforeBy: "XC"})
+	wantInterval(t, r, "XA", last, audit.Interval{Before: w.now - 60*minute + 999, BeforeBy: "XC"})
 	a.anchored("XB", anchor)
 	wantEach(t, audited(t, a.export()), "time-contradiction@XA|XC")
 }
@@ -107,7 +107,7 @@ func TestWitnessThatContradictsItselfIsNamedAlone(t *testing.T) {
 	wantEach(t, audited(t, addCosigned(t, a.export(), before)), "time-contradiction@XA|XC")
 	r := audited(t, addCosigned(t, a.export(), early()))
 	wantFound(t, r, "time-contradiction@XC")
-	if o := r.Observations[0]; o.Entry != c.results[st.ID].Index || !strings.Contains(o.Text, "XA") || r.ExitCode() != judge.ExitProtocol {
+	if o := r.Observations[0]; o.Entry != c.results[st.ID].Index || !strings.Contains(o.Text, "XA") || r.ExitCode() != audit.ExitProtocol {
 		t.Errorf("observed %+v, want entry %d", o, c.results[st.ID].Index)
 	}
 	if i, err := r.Interval("XA", 1, uint64(len(a.entries)-1)); err != nil || i.Before != 0 {
@@ -215,11 +215,11 @@ func TestWrongClockIsAlwaysNamed(t *testing.T) {
 			for _, dirs := range subsets {
 				r := audited(t, dirs...)
 				for _, o := range r.Observations {
-					if o.Class == judge.Protocol && o.Party != wrong && o.Other != wrong {
+					if o.Class == audit.Protocol && o.Party != wrong && o.Other != wrong {
 						t.Errorf("%s is wrong by %d, and not named: %+v", wrong, offset, o)
 					}
 				}
-				if len(dirs) > 1 && !slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Class == judge.Protocol }) {
+				if len(dirs) > 1 && !slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.Class == audit.Protocol }) {
 					t.Errorf("%s is wrong by %d, and nothing is observed in %d logs", wrong, offset, len(dirs))
 				}
 			}
@@ -235,7 +235,7 @@ func TestForkIsToldBesideManyContradictions(t *testing.T) {
 	a, b := w.at("XA"), w.at("XB")
 	var sent []*hotline.Statement
 	w.withClockOffset(10*minute, func() {
-		for range judge.MaxObservations + 1 {
+		for range audit.MaxObservations + 1 {
 			sent = append(sent, a.submit(a.Text(w.now, "XB", "words")))
 		}
 	})
@@ -298,7 +298,7 @@ func TestManyContradictionsOfOneHideNoOther(t *testing.T) {
 	a, b, c := w.at("XA"), w.at("XB"), w.at("XC")
 	var sent []*hotline.Statement
 	w.withClockOffset(10*minute, func() {
-		for range judge.MaxObservations + 1 {
+		for range audit.MaxObservations + 1 {
 			sent = append(sent, a.submit(a.Text(w.now, "XB", "words")))
 		}
 		sent = append(sent, c.submit(c.Text(w.now, "XB", "words")))
@@ -308,7 +308,7 @@ func TestManyContradictionsOfOneHideNoOther(t *testing.T) {
 		w.pass(1)
 	}
 	r := audited(t, b.export())
-	if got := observationCodes(r); len(got) != judge.MaxObservations+1 || !slices.Contains(got, "time-contradiction@XB|XC") ||
+	if got := observationCodes(r); len(got) != audit.MaxObservations+1 || !slices.Contains(got, "time-contradiction@XB|XC") ||
 		r.MoreProtocol != 1 {
 		t.Errorf("%d observations, %d more, and XC is among them: %v", len(got), r.MoreProtocol,
 			slices.Contains(got, "time-contradiction@XB|XC"))
@@ -390,13 +390,13 @@ func TestDeadlinesWhileClocksDiffer(t *testing.T) {
 			w.withClockOffset(c.atAnswer, func() { b.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender}) })
 			dirs := []string{a.export(), b.export(), third.export()}
 			r := audited(t, dirs...)
-			wantText(t, wantConduct(t, r, judge.ExitProtocol, "broken-by-either:1", "broken-by-either:1 "+c.findings, ""),
+			wantText(t, wantConduct(t, r, audit.ExitProtocol, "broken-by-either:1", "broken-by-either:1 "+c.findings, ""),
 				"The clocks of XA and XB differed.", "The difference reached 15")
 			wantText(t, text(t, r), c.says)
-			wantConduct(t, auditedAsOwnProgram(t, "XB", dirs...), judge.ExitProtocol, "broken-by-either:1",
+			wantConduct(t, auditedAsOwnProgram(t, "XB", dirs...), audit.ExitProtocol, "broken-by-either:1",
 				"broken-by-either:1 "+strings.Replace(c.findings, "own-log", "computed", 1)+" own-program:1", "")
 			// Nor does it help to keep the log back.
-			alone := findingsOf(conductIn(t, audited(t, dirs[0]), judge.Selection{}), "XB")
+			alone := findingsOf(conductIn(t, audited(t, dirs[0]), audit.Selection{}), "XB")
 			if !strings.Contains(alone, "late/") || strings.Contains(alone, "in-time-by-other") != (name == "accident") {
 				t.Errorf("by the log of XA alone: %s", alone)
 			}
@@ -417,9 +417,9 @@ func TestCorrectedClockIsExplained(t *testing.T) {
 	w.pass(oneDay)
 	b.acknowledge(a.say(a.Text(w.now, "XB", "Thank you.")))
 	r := audited(t, addCosigned(t, a.export(), note), b.export(), c.export())
-	said := wantConduct(t, r, judge.ExitProtocol, "broken-by-either:2", "broken-by-either:2 clock-set-back:1 officers-earlier:1", "")
+	said := wantConduct(t, r, audit.ExitProtocol, "broken-by-either:2", "broken-by-either:2 clock-set-back:1 officers-earlier:1", "")
 	if strings.Contains(said, "broken") || len(r.Clocks) != 1 {
 		t.Errorf("%+v\n%s", r.Clocks, said)
 	}
-	wantVerdicts(t, verdictsOf(t, r, func(v *judge.Verdict) bool { return owed(v) && v.Clocks != nil }), "XA: owed acknowledge in-time")
+	wantVerdicts(t, verdictsOf(t, r, func(v *audit.Verdict) bool { return owed(v) && v.Clocks != nil }), "XA: owed acknowledge in-time")
 }

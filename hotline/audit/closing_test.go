@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -32,7 +32,7 @@ func closingCommand(p *peer, size int, root hotline.ID) *ledger.Command {
 }
 
 // notJudged reports whether the report lists a limit with these words.
-func notJudged(r *judge.Report, words string) bool {
+func notJudged(r *audit.Report, words string) bool {
 	return slices.ContainsFunc(r.NotJudged, func(s string) bool { return strings.Contains(s, words) })
 }
 
@@ -127,7 +127,7 @@ func TestClosingThatTheOldLogContradictsIsObserved(t *testing.T) {
 			if wantFound(t, r, "closed-otherwise@XA"); t.Failed() {
 				t.Fatalf("of a log of %d entries, closed at %d", len(a.entries), size)
 			}
-			if o := r.Observations[0]; o.Class != judge.Protocol || o.Section != "7.5" || !strings.Contains(o.Text, "generation 1") {
+			if o := r.Observations[0]; o.Class != audit.Protocol || o.Section != "7.5" || !strings.Contains(o.Text, "generation 1") {
 				t.Errorf("observed %+v", o)
 			}
 		})

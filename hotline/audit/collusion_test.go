@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -75,7 +75,7 @@ func TestReceiptBeforeItsStatementIsObserved(t *testing.T) {
 	entries[place] = raw
 	for range 20 { // the result must not depend on entries that a worker has read ahead
 		r := audited(t, a.exportOf(entries))
-		if !slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.ReceiptInvalid && o.Entry == place }) {
+		if !slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.Code == audit.ReceiptInvalid && o.Entry == place }) {
 			t.Fatalf("observed %+v", r.Observations)
 		}
 	}

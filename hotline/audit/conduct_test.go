@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -74,7 +74,7 @@ func findingsOf(c *tally.Conduct, party hotline.Party) string {
 
 // wantConduct checks the exit code and the findings about XA, XB and XC. They must be the same in
 // the report, its JSON, the statistics and a review. It returns the conclusion as text.
-func wantConduct(t *testing.T, r *judge.Report, exit int, want ...string) string {
+func wantConduct(t *testing.T, r *audit.Report, exit int, want ...string) string {
 	t.Helper()
 	var text, asJSON bytes.Buffer
 	var decoded struct{ Conduct *tally.Conduct }
@@ -129,26 +129,26 @@ func TestLateWarningWithholdsTheAllClear(t *testing.T) {
 	w.pass(30 * oneDay)
 	b.acknowledge(a.say(a.warn("XB", w.now-oneDay)))
 	early := []string{a.export(), b.export(), c.export()}
-	wantText(t, wantConduct(t, audited(t, early...), judge.ExitClean, "warned:1", "", ""), "no missed deadline and no broken rule")
+	wantText(t, wantConduct(t, audited(t, early...), audit.ExitClean, "warned:1", "", ""), "no missed deadline and no broken rule")
 
 	late := c.say(c.warn("XB", w.now-20*oneDay))
 	b.acknowledge(late)
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, judge.ExitClean, "warned:1", "", "slow-warning:1 warned:1"),
+	wantText(t, wantConduct(t, r, audit.ExitClean, "warned:1", "", "slow-warning:1 warned:1"),
 		"A warning came more than seven days after the time that its sender gave as first sight; see that party's section. "+
 			"That can be the time of the traffic, and is no lapse.", "to its warning was 20 d.")
 	wantText(t, pageOf(t, r), "first seen 2026-01-12 00:00:00")
-	wantConduct(t, audited(t, b.export()), judge.ExitClean, "no-export:1 warned:1", "", "slow-warning:1 no-export:1 warned:1")
+	wantConduct(t, audited(t, b.export()), audit.ExitClean, "no-export:1 warned:1", "", "slow-warning:1 no-export:1 warned:1")
 
 	for name, x := range map[string]struct {
-		judge.Selection
+		audit.Selection
 		parties int
 		clear   bool
 	}{
-		"its case":   {judge.Selection{Case: late.InCase().Key()}, 2, false},
-		"its day":    {judge.Selection{From: w.now, Until: w.now + 1}, 3, false},
-		"the before": {judge.Selection{Until: w.now}, 3, true},
-		"the after":  {judge.Selection{From: w.now + 400*oneDay}, 3, false}, // no export reaches it
+		"its case":   {audit.Selection{Case: late.InCase().Key()}, 2, false},
+		"its day":    {audit.Selection{From: w.now, Until: w.now + 1}, 3, false},
+		"the before": {audit.Selection{Until: w.now}, 3, true},
+		"the after":  {audit.Selection{From: w.now + 400*oneDay}, 3, false}, // no export reaches it
 	} {
 		view, err := r.Selected(x.Selection)
 		if err != nil {
@@ -175,18 +175,18 @@ func TestSignedLapseNeedsNoLogOfItsParty(t *testing.T) {
 	waiting := b.export()
 	w.pass(5 * 60 * minute)
 	a.tick()
-	wantConduct(t, audited(t, a.export(), c.export()), judge.ExitClean, "", "not-done/others-word:2 no-export:1", "")
+	wantConduct(t, audited(t, a.export(), c.export()), audit.ExitClean, "", "not-done/others-word:2 no-export:1", "")
 
 	b.tickAndTell()
 	b.acknowledge(answered)
 	const signed = "not-done/own-signature:1 late/own-signature:1 "
 	r := audited(t, a.export(), c.export())
-	wantText(t, wantConduct(t, r, judge.ExitTerms, "", signed+"no-export:1", ""),
+	wantText(t, wantConduct(t, r, audit.ExitTerms, "", signed+"no-export:1", ""),
 		"XB missed the deadline to acknowledge.", "Its own signature proves it, in the log of XA.")
 	wantFound(t, r, "acknowledge-overdue@XB", "acknowledge-overdue@XB")
 	for _, old := range []string{before, waiting} {
 		r = audited(t, a.export(), old, c.export())
-		wantConduct(t, r, judge.ExitTerms, "", signed+"stale-export:1", "")
+		wantConduct(t, r, audit.ExitTerms, "", signed+"stale-export:1", "")
 		review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
 		var text strings.Builder
 		if err != nil || render.WriteReview(review, &text, render.TextOptions{}) != nil {
@@ -197,7 +197,7 @@ func TestSignedLapseNeedsNoLogOfItsParty(t *testing.T) {
 		}
 	}
 	r = audited(t, a.export(), b.export(), waiting, c.export())
-	wantConduct(t, r, judge.ExitTerms, "", "not-done/own-log:1 late/own-log:1", "")
+	wantConduct(t, r, audit.ExitTerms, "", "not-done/own-log:1 late/own-log:1", "")
 	wantFound(t, r, "acknowledge-overdue@XB", "acknowledge-overdue@XB")
 }
 
@@ -215,7 +215,7 @@ func TestReceiptAndAcknowledgementProveALapse(t *testing.T) {
 	w.pass(minute)
 	c.send(inTime, "XA")
 	r := audited(t, a.export())
-	wantConduct(t, r, judge.ExitTerms, "", "late/own-signature:1 no-export:1", "late/others-word:1 no-export:1")
+	wantConduct(t, r, audit.ExitTerms, "", "late/own-signature:1 no-export:1", "late/others-word:1 no-export:1")
 	wantFound(t, r, "acknowledge-overdue@XB")
 }
 
@@ -246,7 +246,7 @@ func lineStory(t *testing.T, cut func(from, to hotline.Party) bool) []string {
 func TestUnreachablePartyCostsTheOthersNothing(t *testing.T) {
 	t.Parallel()
 	r := audited(t, lineStory(t, func(from, _ hotline.Party) bool { return from == "XC" })...)
-	wantText(t, wantConduct(t, r, judge.ExitClean, "", "", "unreachable:1"), "XA and XB reached each other while no party reached XC")
+	wantText(t, wantConduct(t, r, audit.ExitClean, "", "", "unreachable:1"), "XA and XB reached each other while no party reached XC")
 	review, err := tally.NewReview(r, []tally.Article{{Name: "line", Duties: []hotline.Duty{hotline.DutyLineReply}}}, 0, hotline.LastTime)
 	if err != nil || len(review.Articles[0].Counts) != 6 {
 		t.Fatalf("%+v, %v", review, err)
@@ -260,7 +260,7 @@ func TestUnreachablePartyCostsTheOthersNothing(t *testing.T) {
 		func(from, to hotline.Party) bool { return from == "XC" && to == "XA" },
 		func(_, _ hotline.Party) bool { return true },
 	} {
-		wantText(t, wantConduct(t, audited(t, lineStory(t, cut)...), judge.ExitClean, "", "", ""), "that is no party's lapse")
+		wantText(t, wantConduct(t, audited(t, lineStory(t, cut)...), audit.ExitClean, "", "", ""), "that is no party's lapse")
 	}
 }
 
@@ -274,7 +274,7 @@ func TestStatementsThatWaitedAreShown(t *testing.T) {
 	w.pass(9 * minute)
 	a.send(one, "XC")
 	b.send(two, "XC")
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "", "", "unreached:1 kept-waiting:2"),
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, "", "", "unreached:1 kept-waiting:2"),
 		"The longest waited 9 min, against a term of")
 }
 
@@ -327,12 +327,12 @@ func TestStallingIsInThePartysSection(t *testing.T) {
 	r := audited(t, dirs...)
 	const rest = "traffic-continues:1 end-unconfirmed:1 refused:1 no-outcome:1 only-interim:1 " +
 		"%sbelow-threshold:1 retracted-alert:1 warned:2"
-	text := wantConduct(t, r, judge.ExitTerms, "", "", "automatic-alert/own-log:1 "+fmt.Sprintf(rest, ""))
+	text := wantConduct(t, r, audit.ExitTerms, "", "", "automatic-alert/own-log:1 "+fmt.Sprintf(rest, ""))
 	wantText(t, openingOf(t, r), " 1   "+codebook.Open(codebook.English).Text("audit.stops-below-threshold"))
 	if all := text + pageOf(t, r); strings.Contains(all, "by less than") || strings.Contains(all, "delay was less than") {
 		t.Error("a warning that nobody released is late by less than a second")
 	}
-	wantConduct(t, audited(t, dirs[0]), judge.ExitTerms, "", "no-export:1", "automatic-alert/own-signature:1 no-export:1 warned:1")
+	wantConduct(t, audited(t, dirs[0]), audit.ExitTerms, "", "no-export:1", "automatic-alert/own-signature:1 no-export:1 warned:1")
 
 	blind, plain, err := adopted.OpenSealed(c.Sealing)
 	file := filepath.Join(t.TempDir(), "detection.json")
@@ -341,7 +341,7 @@ func TestStallingIsInThePartysSection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantConduct(t, r, judge.ExitTerms, "", "", "automatic-alert/own-log:1 "+fmt.Sprintf(rest, "inquiry-"))
+	wantConduct(t, r, audit.ExitTerms, "", "", "automatic-alert/own-log:1 "+fmt.Sprintf(rest, "inquiry-"))
 }
 
 // Promise: the report names each amendment with its signers, and a root key that its predecessor
@@ -362,7 +362,7 @@ func TestRootKeyNamedByOthersIsReported(t *testing.T) {
 		for _, p := range []*peer{a, b, c} {
 			p.do(&ledger.Command{Type: ledger.Document, Document: raw})
 		}
-		text := wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, want, "amended:1", "amended:1")
+		text := wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, want, "amended:1", "amended:1")
 		if confirmed {
 			wantText(t, text, "no missed deadline and no broken rule", "was signed by XA, XB and XC.",
 				"XB signed the amendment that made version 2 of the convention.")
@@ -391,7 +391,7 @@ func TestSectionHoldsOutcomesUrgencyAndReasons(t *testing.T) {
 	to := []hotline.Party{"XB"}
 	assessment := a.submit(a.Assessment(w.now, a.submit(a.Detection(w.now, hotlinetest.Precedence(hotline.Flash))), to))
 	b.acknowledge(a.say(a.Alert(w.now, assessment, to, hotlinetest.Precedence(hotline.Routine))))
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean,
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean,
 		"less-urgent:1 warned:1", "", "end-unconfirmed:2 not-our-network:1 not-found:1"),
 		"XA warned XB with the precedence ROUTINE, although its own detection or assessment was FLASH")
 
@@ -454,7 +454,7 @@ func TestTrafficBeforeFirstSightIsPointedOut(t *testing.T) {
 		if err := r.AddDisclosedBodies(dirs, []string{b.disclosureOf(alert)}); err != nil {
 			t.Fatal(err)
 		}
-		text := wantConduct(t, r, judge.ExitClean, want, "", "")
+		text := wantConduct(t, r, audit.ExitClean, want, "", "")
 		wantText(t, text, "no missed deadline and no broken rule")
 		if age > oneDay {
 			wantText(t, text, "- Disclosed statements of XA list traffic", "The longest gap was 40 d.")

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -64,13 +64,13 @@ func TestTablesHoldNoFormula(t *testing.T) {
 		"\u00a0=1": "'\u00a0=1", "\u200b=1": "'\u200b=1", "\ufeff=1": "'\ufeff=1", "'=1": "''=1",
 		"x;=1": "x;'=1", "x\n =1": "x\n '=1", "x\t-1": "x\t'-1", "x; y=1": "x; y=1", "it's - 1": "it's - 1",
 	}
-	r := &judge.Report{}
+	r := &audit.Report{}
 	given := slices.Sorted(maps.Keys(hostile))
 	for _, s := range given {
 		r.Observations = append(r.Observations,
-			judge.Observation{Class: judge.Terms, Code: judge.Code(s), Section: s, Party: hotline.Party(s), Status: s, Text: s})
+			audit.Observation{Class: audit.Terms, Code: audit.Code(s), Section: s, Party: hotline.Party(s), Status: s, Text: s})
 	}
-	r.Observations = append(r.Observations, judge.Observation{Code: "fork", Text: "two \"trees\", one size\nof = 1"})
+	r.Observations = append(r.Observations, audit.Observation{Code: "fork", Text: "two \"trees\", one size\nof = 1"})
 	var out bytes.Buffer
 	if err := render.WriteCSV(r, &out, "observations"); err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -84,7 +84,7 @@ func TestSignaturesShowEachPosition(t *testing.T) {
 		"denies it": {func(a *assembly) []string {
 			a.sendPosition(1, "XB", "XC")
 			return []string{a.at("XA").exportOf(replaceEntry(a.t, a.at("XA"), hotline.EntrySent, "position")), a.at("XB").export()}
-		}, []string{string(judge.TenderNotInLog), "option 1, confidence high: counted", "logged by XB in entry"}},
+		}, []string{string(audit.TenderNotInLog), "option 1, confidence high: counted", "logged by XB in entry"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newQuestionAssembly(t)

@@ -34,5 +34,5 @@
 // The types are defined in the packages below internal/: export (files), judge (findings), tally
 // (counts), render (printing) and dossier. Their fields and methods are part of this package's API:
 //
-//	go doc example.org/hotline/hotline/audit/judge Verdict
+//	go doc example.org/hotline/hotline/audit Verdict
 package audit

@@ -15,9 +15,9 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
@@ -41,7 +41,7 @@ func (p *peer) disclosureOf(st *hotline.Statement) string {
 func dossierOf(t testing.TB, id hotline.CaseID, dirs []string, disclosed ...string) (string, *dossier.Dossier) {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "dossier")
-	sum, err := dossier.Write(context.Background(), out, id, dirs, disclosed, judge.Options{TempDir: t.TempDir()})
+	sum, err := dossier.Write(context.Background(), out, id, dirs, disclosed, audit.Options{TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := disclosedCase(t)
 	out, sum := dossierOf(t, id, dirs, shown)
-	if sum.Disclosed != 1 || sum.Sealed == 0 || sum.Entries < 10 || sum.Exports != 2 || sum.Exit != judge.ExitTerms {
+	if sum.Disclosed != 1 || sum.Sealed == 0 || sum.Entries < 10 || sum.Exports != 2 || sum.Exit != audit.ExitTerms {
 		t.Errorf("%+v", sum)
 	}
 	want := []string{"REPORT.en.html", "README.txt", "MANIFEST", "bodies.txt", "chronology.txt", "chronology.json",
@@ -88,11 +88,11 @@ func TestDossierIsWholeAndTheSame(t *testing.T) {
 			t.Errorf("made of %v it differs", inputs)
 		}
 	}
-	checked, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()})
+	checked, err := dossier.Check(context.Background(), out, audit.Options{TempDir: t.TempDir()})
 	if err != nil || *checked != *sum {
 		t.Errorf("%+v, %v; want %+v", checked, err, sum)
 	}
-	if _, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir(), Convention: hotline.ID{1}}); !errors.Is(err,
+	if _, err := dossier.Check(context.Background(), out, audit.Options{TempDir: t.TempDir(), Convention: hotline.ID{1}}); !errors.Is(err,
 		export.ErrUnusable) {
 		t.Errorf("under another convention: %v", err)
 	}
@@ -106,7 +106,7 @@ func TestDossierTellsProgressAndStops(t *testing.T) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	calls := 0
-	opt := judge.Options{TempDir: t.TempDir(), Progress: func(done, total uint64) {
+	opt := audit.Options{TempDir: t.TempDir(), Progress: func(done, total uint64) {
 		if calls++; done == total {
 			stop()
 		}
@@ -174,13 +174,13 @@ func TestDossierUnderAPlainName(t *testing.T) {
 	dirs := []string{a.export(), a.exportOf(rewritten), w.at("XB").export()}
 	elsewhere, _ := dossierOf(t, id, dirs)
 	t.Chdir(t.TempDir())
-	if _, err := dossier.Write(context.Background(), "plain", id, dirs, nil, judge.Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Write(context.Background(), "plain", id, dirs, nil, audit.Options{TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(mustRead(t, "plain", "observations.txt"), mustRead(t, elsewhere, "observations.txt")) {
 		t.Errorf("it differs:\n%s", mustRead(t, "plain", "observations.txt"))
 	}
-	if _, err := dossier.Check(context.Background(), "plain", judge.Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(context.Background(), "plain", audit.Options{TempDir: t.TempDir()}); err != nil {
 		t.Error(err)
 	}
 }
@@ -194,7 +194,7 @@ func TestDossierOfPartialExports(t *testing.T) {
 	id := a.cases()[0]
 	full := a.export()
 	out, sum := dossierOf(t, id, []string{pairOf(t, full, "XC"), pairOf(t, full, "XB"), w.at("XB").export()})
-	if sum.Exports != 3 || sum.Exit == judge.ExitProtocol {
+	if sum.Exports != 3 || sum.Exit == audit.ExitProtocol {
 		t.Errorf("%+v", sum)
 	}
 	for name, with := range map[string]string{"XA-1": "XB", "XA-1-2": "XC"} {
@@ -202,7 +202,7 @@ func TestDossierOfPartialExports(t *testing.T) {
 			t.Errorf("exports/%s is not what is shown to %s", name, with)
 		}
 	}
-	if _, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(context.Background(), out, audit.Options{TempDir: t.TempDir()}); err != nil {
 		t.Error(err)
 	}
 }
@@ -236,7 +236,7 @@ func TestDossierRefusesBodies(t *testing.T) {
 		"a file of another log": foreign,
 		"no file":               filepath.Join(parent, "none.json"),
 	} {
-		_, err := dossier.Write(context.Background(), filepath.Join(parent, "out"), id, dirs, []string{name}, judge.Options{TempDir: t.TempDir()})
+		_, err := dossier.Write(context.Background(), filepath.Join(parent, "out"), id, dirs, []string{name}, audit.Options{TempDir: t.TempDir()})
 		if !errors.Is(err, export.ErrUnusable) || !strings.Contains(err.Error(), filepath.Base(name)) {
 			t.Errorf("%s: %v", what, err)
 		}
@@ -273,7 +273,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 	check := func(what, dir string) {
 		t.Helper()
 		tmp := t.TempDir()
-		if _, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: tmp}); !errors.Is(err, export.ErrUnusable) {
+		if _, err := dossier.Check(context.Background(), dir, audit.Options{TempDir: tmp}); !errors.Is(err, export.ErrUnusable) {
 			t.Errorf("%s: %v", what, err)
 		}
 		if left, _ := os.ReadDir(tmp); len(left) != 0 {
@@ -296,7 +296,7 @@ func TestChangedDossierIsFound(t *testing.T) {
 		rewriteManifest(t, dir)
 		if filepath.Dir(name) != "." || filepath.Ext(name) == ".json" {
 			check(name+" with a manifest that fits", dir)
-		} else if sum, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: t.TempDir()}); err != nil || sum.Reworded != name {
+		} else if sum, err := dossier.Check(context.Background(), dir, audit.Options{TempDir: t.TempDir()}); err != nil || sum.Reworded != name {
 			t.Errorf("%s in other words: %+v, %v", name, sum, err)
 		}
 		return nil
@@ -341,7 +341,7 @@ func TestDossierDoesNotVouchForItself(t *testing.T) {
 	id, dirs, _, _ := disclosedCase(t)
 	for _, l := range []codebook.Language{codebook.French, codebook.Chinese} {
 		out := filepath.Join(t.TempDir(), "dossier")
-		sum, err := dossier.Write(t.Context(), out, id, dirs, nil, judge.Options{Language: l})
+		sum, err := dossier.Write(t.Context(), out, id, dirs, nil, audit.Options{Language: l})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -377,7 +377,7 @@ func checkReadme(t *testing.T, out string, want int) {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", strings.Replace(line, "--convention ID", "--convention "+id, 1))
 		cmd.Dir, cmd.Env = out, append(os.Environ(), "HOTLINE="+sources)
 		text, err := cmd.CombinedOutput()
-		if code := cmd.ProcessState.ExitCode(); code != judge.ExitClean && code != judge.ExitTerms {
+		if code := cmd.ProcessState.ExitCode(); code != audit.ExitClean && code != audit.ExitTerms {
 			t.Errorf("%s: %v\n%s", line, err, text)
 		}
 	}
@@ -397,7 +397,7 @@ func TestDossierOfAFork(t *testing.T) {
 	last := len(a.entries) - 1
 	other := append(slices.Clone(a.entries[:last]), editEntry(t, a.entries[last], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 }))
 	out, sum := dossierOf(t, *alert.InCase(), []string{a.export(), a.exportOf(other), w.at("XB").export()})
-	if sum.Exit != judge.ExitProtocol || sum.Exports != 3 {
+	if sum.Exit != audit.ExitProtocol || sum.Exports != 3 {
 		t.Errorf("%+v", sum)
 	}
 	if proofs, err := filepath.Glob(filepath.Join(out, export.DirForks, "*")); err != nil || len(proofs) == 0 {
@@ -406,7 +406,7 @@ func TestDossierOfAFork(t *testing.T) {
 	if b := mustRead(t, out, "observations.txt"); !bytes.Contains(b, []byte("exports/XA-1-2")) {
 		t.Errorf("the two histories are not named:\n%s", b)
 	}
-	if checked, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
+	if checked, err := dossier.Check(context.Background(), out, audit.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
 		t.Errorf("%+v, %v", checked, err)
 	}
 }
@@ -440,7 +440,7 @@ func TestStoredDossierOutlivesItsWording(t *testing.T) {
 			t.Fatal(err)
 		}
 		rewriteManifest(t, dir)
-		sum, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: t.TempDir()})
+		sum, err := dossier.Check(context.Background(), dir, audit.Options{TempDir: t.TempDir()})
 		if (err != nil) != c.facts || err == nil && sum.Reworded != c.name {
 			t.Errorf("%s with %q for %q: %+v, %v", c.name, c.new, c.old, sum, err)
 		}
@@ -471,7 +471,7 @@ func TestDossierShowsAnAutomaticAlert(t *testing.T) {
 			!strings.Contains(text, assessment.ID.String()) {
 			t.Error(text)
 		}
-		if checked, err := dossier.Check(context.Background(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
+		if checked, err := dossier.Check(context.Background(), out, audit.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
 			t.Errorf("%+v, %v", checked, err)
 		}
 		t.Run("the other verifier", func(t *testing.T) { checkReadme(t, out, len(dirs)+1) })
@@ -497,7 +497,7 @@ func TestDossierOfTheFirstRelease(t *testing.T) {
 			t.Fatal(err)
 		}
 		rewriteManifest(t, dir)
-		sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
+		sum, err := dossier.Check(t.Context(), dir, audit.Options{TempDir: t.TempDir()})
 		if (err == nil) != genuine || genuine && (sum.Reworded != "" || sum.Page != "") {
 			t.Errorf("%s: %+v, %v", words, sum, err)
 		}
@@ -535,7 +535,7 @@ func TestDossierShowsRowsReadably(t *testing.T) {
 			t.Fatal(err)
 		}
 		rewriteManifest(t, dir)
-		sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
+		sum, err := dossier.Check(t.Context(), dir, audit.Options{TempDir: t.TempDir()})
 		if (err == nil) != genuine || genuine && sum.Reworded != "" {
 			t.Errorf("%s: %+v, %v", target, sum, err)
 		}
@@ -574,7 +574,7 @@ func TestDossierAsItArrives(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, st := disclosedCase(t)
 	dir := filepath.Join(t.TempDir(), "dossier")
-	opt := judge.Options{TempDir: t.TempDir(), Language: codebook.Arabic, Convention: st.Header.Convention}
+	opt := audit.Options{TempDir: t.TempDir(), Language: codebook.Arabic, Convention: st.Header.Convention}
 	if _, err := dossier.Write(t.Context(), dir, id, dirs, []string{shown}, opt); err != nil {
 		t.Fatal(err)
 	}
@@ -585,7 +585,7 @@ func TestDossierAsItArrives(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
+	sum, err := dossier.Check(t.Context(), dir, audit.Options{TempDir: t.TempDir()})
 	if err != nil || sum.Ignored != len(added) || sum.Reworded != "" || sum.Page != "REPORT.ar.html" {
 		t.Errorf("%+v, %v", sum, err)
 	}

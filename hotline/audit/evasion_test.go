@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
@@ -102,7 +102,7 @@ func (p *peer) exportSecond() string {
 	return dir
 }
 
-func conductIn(t *testing.T, r *judge.Report, s judge.Selection) *tally.Conduct {
+func conductIn(t *testing.T, r *audit.Report, s audit.Selection) *tally.Conduct {
 	t.Helper()
 	view, err := r.Selected(s)
 	if err != nil {
@@ -132,11 +132,11 @@ func TestLostLogWithholdsTheAllClear(t *testing.T) {
 		"lost-log:1":                  {backup, anew},
 	} {
 		r := audited(t, append(given, a.export(), c.export())...)
-		wantText(t, wantConduct(t, r, judge.ExitClean, "", want, ""), lost, "A log is missing, old or incomplete.")
-		if got := conductIn(t, r, judge.Selection{From: recovered + 1}); !got.Faultless {
+		wantText(t, wantConduct(t, r, audit.ExitClean, "", want, ""), lost, "A log is missing, old or incomplete.")
+		if got := conductIn(t, r, audit.Selection{From: recovered + 1}); !got.Faultless {
 			t.Errorf("the time after the loss: %+v", got)
 		}
-		if got := conductIn(t, r, judge.Selection{Until: backedUp}); got.AllClear != (len(given) == 2) {
+		if got := conductIn(t, r, audit.Selection{Until: backedUp}); got.AllClear != (len(given) == 2) {
 			t.Errorf("the time before the backup, with %d exports of XB: %+v", len(given), got)
 		}
 		review, err := tally.NewReview(r, tally.OneArticlePerDuty(), backedUp, recovered)
@@ -144,13 +144,13 @@ func TestLostLogWithholdsTheAllClear(t *testing.T) {
 			t.Errorf("the review calls the log of XB whole: %+v, %v", review.Parties, err)
 		}
 	}
-	wantConduct(t, audited(t, anew), judge.ExitClean, "no-export:1", "lost-log:1 partial-export:1", "no-export:1")
-	wantConduct(t, audited(t, a.export()), judge.ExitClean, "", "lost-log:1 no-export:1", "no-export:1")
+	wantConduct(t, audited(t, anew), audit.ExitClean, "no-export:1", "lost-log:1 partial-export:1", "no-export:1")
+	wantConduct(t, audited(t, a.export()), audit.ExitClean, "", "lost-log:1 no-export:1", "no-export:1")
 
 	// A case that was opened after the loss lacks nothing.
 	later := a.submit(a.requestToStop("XB"))
 	r := audited(t, a.export(), anew, c.export())
-	if got := findingsOf(conductIn(t, r, judge.Selection{Case: later.InCase().Key()}), "XB"); got != "end-unconfirmed:1 unreceived-request:1" {
+	if got := findingsOf(conductIn(t, r, audit.Selection{Case: later.InCase().Key()}), "XB"); got != "end-unconfirmed:1 unreceived-request:1" {
 		t.Errorf("a later case: %q", got)
 	}
 }
@@ -168,11 +168,11 @@ func TestPartOfALogGivesNoAllClear(t *testing.T) {
 	b.tick()
 	for part, wholeForCase := range map[string]bool{b.pair("XA"): false, caseOf(t, b.export(), q): true} {
 		r := audited(t, a.export(), part, c.export())
-		text := wantConduct(t, r, judge.ExitClean, "", "partial-export:1", "")
-		if conductIn(t, r, judge.Selection{}).AllClear || strings.Count(text, "\nOnly a part of the log of XB was given.\n") != 1 {
+		text := wantConduct(t, r, audit.ExitClean, "", "partial-export:1", "")
+		if conductIn(t, r, audit.Selection{}).AllClear || strings.Count(text, "\nOnly a part of the log of XB was given.\n") != 1 {
 			t.Errorf("a part gives the all-clear:\n%s", text)
 		}
-		if got := conductIn(t, r, judge.Selection{Case: q.InCase().Key()}); got.AllClear != wholeForCase {
+		if got := conductIn(t, r, audit.Selection{Case: q.InCase().Key()}); got.AllClear != wholeForCase {
 			t.Errorf("the case: %+v", got)
 		}
 	}
@@ -210,7 +210,7 @@ func TestOnlyTheAskerWithdrawsItsWord(t *testing.T) {
 		s.confirmation = a.confirm(s.q, hotline.TrafficContinues)
 		x.then(s)
 		r := audited(t, a.export(), b.export(), c.export())
-		got := conductIn(t, r, judge.Selection{Case: s.q.InCase().Key()})
+		got := conductIn(t, r, audit.Selection{Case: s.q.InCase().Key()})
 		if found := findingsOf(got, "XB"); found != x.want || got.AllClear != (x.want == "") {
 			t.Errorf("%s: all-clear %t with %q, want %q", name, got.AllClear, found, x.want)
 		}
@@ -235,10 +235,10 @@ func TestUndeliveredRequestIsNoSilence(t *testing.T) {
 	w.pass(9 * minute)
 	a.tickAndTell("XC")
 	b.tickAndTell("XC")
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean,
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean,
 		"", "end-unconfirmed:1 no-outcome:1", "end-unconfirmed:1 unreached:1 kept-waiting:2 unreceived-request:1"),
 		"The longest waited 9 min")
-	wantConduct(t, audited(t, a.export()), judge.ExitClean, "", "end-unconfirmed:1 no-export:1 no-outcome:1",
+	wantConduct(t, audited(t, a.export()), audit.ExitClean, "", "end-unconfirmed:1 no-export:1 no-outcome:1",
 		"end-unconfirmed:1 no-export:1 unreceived-request:1")
 }
 
@@ -249,10 +249,10 @@ func TestObjectionIsInBothSections(t *testing.T) {
 	alert := a.say(a.warn("XB", w.now))
 	b.acknowledge(alert)
 	objection := b.tell(b.about(hotline.KindDispute, alert, "XA"), &hotline.Words{Text: "We object."}, "A1")
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean,
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean,
 		"objection-received:1 warned:1", "objection-sent:1", ""), "XB objected formally to a statement of XA")
 	b.takeBack(objection)
-	wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "warned:1", "retracted:1", "")
+	wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, "warned:1", "retracted:1", "")
 }
 
 // Promise: a dossier quotes statements in the order of time, each with its time and id, and never a
@@ -269,7 +269,7 @@ func TestDossierMarksRetractedStatements(t *testing.T) {
 		files = append(files, a.w.at(st.Header.To[0]).disclosureOf(st))
 	}
 	out := filepath.Join(t.TempDir(), "dossier")
-	if _, err := dossier.Write(t.Context(), out, *q.InCase(), []string{a.export()}, files, judge.Options{}); err != nil {
+	if _, err := dossier.Write(t.Context(), out, *q.InCase(), []string{a.export()}, files, audit.Options{}); err != nil {
 		t.Fatal(err)
 	}
 	read := func(name string) string {

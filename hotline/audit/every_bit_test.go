@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -78,7 +78,7 @@ func TestEveryChangedBitIsNoticed(t *testing.T) {
 	for name, dir := range map[string]string{"full": full, "pair": pair} {
 		t.Run(name, func(t *testing.T) {
 			r := audited(t, dir)
-			if r.ExitCode() == judge.ExitProtocol {
+			if r.ExitCode() == audit.ExitProtocol {
 				t.Fatalf("%+v", r.Observations)
 			}
 			changeBits(t, dir, len(r.Logs[0].Witnesses))
@@ -134,10 +134,10 @@ func changeBit(t *testing.T, dir, tmp string, at bitPlace, good []byte, witnesse
 		t.Error(err)
 		return
 	}
-	r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: tmp, Workers: 1})
+	r, err := audit.Replay(context.Background(), []string{dir}, audit.Options{TempDir: tmp, Workers: 1})
 	switch {
 	case err == nil:
-		if r.ExitCode() != judge.ExitProtocol && (at.file != export.FileCosigned || len(r.Logs[0].Witnesses) >= witnesses) {
+		if r.ExitCode() != audit.ExitProtocol && (at.file != export.FileCosigned || len(r.Logs[0].Witnesses) >= witnesses) {
 			t.Errorf("%s bit %d of %d goes unnoticed", at.file, at.bit, 8*len(good))
 		}
 		err = r.Close()

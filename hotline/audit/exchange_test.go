@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
 // auditWithCross audits exports with Options.Cross.
-func auditWithCross(t testing.TB, dirs ...string) (*judge.Report, []judge.Gap) {
+func auditWithCross(t testing.TB, dirs ...string) (*audit.Report, []audit.Gap) {
 	t.Helper()
-	r, err := judge.Replay(context.Background(), dirs, judge.Options{TempDir: t.TempDir(), Cross: true})
+	r, err := audit.Replay(context.Background(), dirs, audit.Options{TempDir: t.TempDir(), Cross: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func auditWithCross(t testing.TB, dirs ...string) (*judge.Report, []judge.Gap) {
 			t.Error(err)
 		}
 	})
-	var gaps []judge.Gap
+	var gaps []audit.Gap
 	for g, err := range r.Gaps() {
 		if err != nil {
 			t.Fatal(err)
@@ -60,12 +60,12 @@ func TestCrossOfHonestLogs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, gaps := auditWithCross(t, dirs...)
-			want := []judge.Exchange{
+			want := []audit.Exchange{
 				{From: "XA", To: "XB", Sent: 1, SentFound: 1, Tendered: 1, TenderedFound: 1, Receipted: 1,
 					ReceiptedFound: 1, Acknowledged: 1, AcknowledgedFound: 1},
 				{From: "XB", To: "XA", Sent: 2, SentFound: 2, Tendered: 2, TenderedFound: 2, Receipted: 2, ReceiptedFound: 2},
 			}
-			if !slices.Equal(r.Exchanges, want) || len(gaps) != 0 || r.ExitCode() != judge.ExitClean {
+			if !slices.Equal(r.Exchanges, want) || len(gaps) != 0 || r.ExitCode() != audit.ExitClean {
 				t.Errorf("%+v, %+v, %+v", r.Exchanges, gaps, r.Observations)
 			}
 		})
@@ -83,9 +83,9 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 	t.Parallel()
 	type gap struct {
 		from, missing hotline.Party
-		what          judge.GapWhat
-		state         judge.GapState
-		code          judge.Code
+		what          audit.GapWhat
+		state         audit.GapState
+		code          audit.Code
 	}
 	for name, c := range map[string]struct {
 		make func(w *world, a, b *peer) []string
@@ -93,10 +93,10 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 	}{
 		"the sender left out what it tendered": {func(w *world, a, b *peer) []string {
 			return []string{a.export(), b.exportOf(replaceEntry(t, b, hotline.EntrySent, "text"))}
-		}, []gap{{"XB", "XB", judge.GapTender, judge.LeftOut, judge.TenderNotInLog}}},
+		}, []gap{{"XB", "XB", audit.GapTender, audit.LeftOut, audit.TenderNotInLog}}},
 		"the receiver left out what it receipted": {func(w *world, a, b *peer) []string {
 			return []string{a.export(), b.exportOf(replaceEntry(t, b, hotline.EntryReceived, "alert"))}
-		}, []gap{{"XA", "XB", judge.GapStatement, judge.LeftOut, judge.ReceiptNotInLog}}},
+		}, []gap{{"XA", "XB", audit.GapStatement, audit.LeftOut, audit.ReceiptNotInLog}}},
 		"the export hides what it must show": {func(w *world, a, b *peer) []string {
 			for id, r := range b.results {
 				if r.Content.(*hotline.Sent).Sequences[0].N == 2 {
@@ -105,40 +105,40 @@ func TestCrossNamesWhatOneSideLeftOut(t *testing.T) {
 				}
 			}
 			return nil
-		}, []gap{{"XB", "XB", judge.GapTender, judge.LeftOut, judge.NotShown}}},
+		}, []gap{{"XB", "XB", audit.GapTender, audit.LeftOut, audit.NotShown}}},
 		"the export of the receiver ends before": {func(w *world, a, b *peer) []string {
 			return []string{a.export(), b.exportOf(b.entries[:len(b.entries)-2])}
-		}, []gap{{"XB", "XB", judge.GapTender, judge.NotYet, ""}}},
+		}, []gap{{"XB", "XB", audit.GapTender, audit.NotYet, ""}}},
 		"it never arrived, as far as anything shows": {func(w *world, a, b *peer) []string {
 			a.submit(a.Text(w.now, "XB", "Are you there?"))
 			w.pass(minute)
 			b.submit(b.By(b.Header(hotline.KindHandover, w.now), &hotline.Note{}, "O1", "O2"))
 			return []string{a.export(), b.export()}
-		}, []gap{{"XA", "XB", judge.GapStatement, judge.NoProof, ""}}},
+		}, []gap{{"XA", "XB", audit.GapStatement, audit.NoProof, ""}}},
 		"sent after the other export ends": {func(w *world, a, b *peer) []string {
 			a.submit(a.Text(w.now, "XB", "Are you there?"))
 			return []string{a.export(), b.export()}
-		}, []gap{{"XA", "XB", judge.GapStatement, judge.NotYet, ""}}},
+		}, []gap{{"XA", "XB", audit.GapStatement, audit.NotYet, ""}}},
 		"the receipt is not held": {func(w *world, a, b *peer) []string {
 			a.deliver(a.submit(a.Text(w.now, "XB", "Are you there?")), "XB")
 			w.pass(minute)
 			a.submit(a.By(a.Header(hotline.KindHandover, w.now), &hotline.Note{}, "O1", "O2"))
 			return []string{a.export(), b.export()}
-		}, []gap{{"XA", "XA", judge.GapReceipt, judge.NoProof, ""}}},
+		}, []gap{{"XA", "XA", audit.GapReceipt, audit.NoProof, ""}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, a, b := conversationStory(t)
 			r, gaps := auditWithCross(t, c.make(w, a, b)...)
 			var got []gap
 			for _, g := range gaps {
-				if g.State != judge.Unshown { // other tests cover the further gaps of the cut logs
+				if g.State != audit.Unshown { // other tests cover the further gaps of the cut logs
 					got = append(got, gap{g.From, g.Missing, g.What, g.State, g.Code})
 				}
 				if g.Entry == 0 || g.Text == "" || g.Section == "" ||
-					(g.State == judge.LeftOut) != (g.Place != 0 && g.Code != "") && g.State != judge.NotYet {
+					(g.State == audit.LeftOut) != (g.Place != 0 && g.Code != "") && g.State != audit.NotYet {
 					t.Errorf("%+v", g)
 				}
-				if g.Code != "" && !slices.ContainsFunc(r.Observations, func(o judge.Observation) bool {
+				if g.Code != "" && !slices.ContainsFunc(r.Observations, func(o audit.Observation) bool {
 					return o.Code == g.Code && o.Party == g.Missing && o.Entry == g.Place
 				}) {
 					t.Errorf("%s at entry %d of %s is no observation: %+v", g.Code, g.Place, g.Missing, r.Observations)
@@ -195,19 +195,19 @@ func TestCrossOfAnExportForAnother(t *testing.T) {
 		t.Fatal("no gap")
 	}
 	for _, g := range gaps {
-		if g.State != judge.Unshown {
+		if g.State != audit.Unshown {
 			t.Errorf("%+v", g)
 		}
 	}
 	for _, o := range r.Observations {
-		if o.Class == judge.Protocol {
+		if o.Class == audit.Protocol {
 			t.Errorf("%+v", o)
 		}
 	}
 	// A case export also hides statements without a case.
 	_, gaps = auditWithCross(t, a.export(), caseOf(t, b.export(), alert))
 	for _, g := range gaps {
-		if g.State != judge.Unshown || g.Kind != "text" {
+		if g.State != audit.Unshown || g.Kind != "text" {
 			t.Errorf("%+v", g)
 		}
 	}

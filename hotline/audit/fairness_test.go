@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -49,22 +49,22 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 		refuse(c, q)
 		a.confirm(q, hotline.TrafficEnded)
 		r := audited(t, a.export(), b.export(), c.export())
-		text := wantConduct(t, r, judge.ExitClean, "", x.xb, x.xc)
+		text := wantConduct(t, r, audit.ExitClean, "", x.xb, x.xc)
 		if wantText(t, text, x.sentence); x.sentence != declined && strings.Contains(text, declined) {
 			t.Errorf("XC is called the refuser:\n%s", text)
 		}
-		if got := findingsOf(conductIn(t, r, judge.Selection{Case: q.InCase().Key()}), "XC"); got != x.xc {
+		if got := findingsOf(conductIn(t, r, audit.Selection{Case: q.InCase().Key()}), "XC"); got != x.xc {
 			t.Errorf("the first case alone: %q, want %q", got, x.xc)
 		}
 		// The exports of the first case cannot show whether the request was passed on.
 		r = audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q))
-		if got := findingsOf(conductIn(t, r, judge.Selection{}), "XC"); got != "refusal-on-trail:1 leads-on:1" {
+		if got := findingsOf(conductIn(t, r, audit.Selection{}), "XC"); got != "refusal-on-trail:1 leads-on:1" {
 			t.Errorf("a dossier: %q", got)
 		}
 		wantText(t, conclusionOf(t, r), "If XC passed the request on, that is another case")
 		if x.further == hotline.ResultRefused {
 			b.retract(sentOf(t, b, hotline.KindReply))
-			if got := findingsOf(conductIn(t, audited(t, a.export(), b.export(), c.export()), judge.Selection{}), "XC"); got != x.xc {
+			if got := findingsOf(conductIn(t, audited(t, a.export(), b.export(), c.export()), audit.Selection{}), "XC"); got != x.xc {
 				t.Errorf("after XB has changed its mind: %q, want %q", got, x.xc)
 			}
 		}
@@ -81,7 +81,7 @@ func TestRefusalInADossierMayBePassedBack(t *testing.T) {
 	h.Disposition = hotline.Conclusive
 	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultRefused}}
 	c.tell(h, &hotline.Reply{Text: "No.", Ground: 1}, "O1", "R1")
-	for r, doubts := range map[*judge.Report]bool{audited(t, a.export(), b.export(), c.export()): false,
+	for r, doubts := range map[*audit.Report]bool{audited(t, a.export(), b.export(), c.export()): false,
 		audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q)): true} {
 		var page strings.Builder
 		if err := render.WriteHTMLReport(r, &page, "en"); err != nil || strings.Contains(page.String(), "only reported the refusal") != doubts {
@@ -97,7 +97,7 @@ func TestCorrectionIsNoWithdrawal(t *testing.T) {
 	w, a, b, c := newTrio(t, terms())
 	want := func(findings, corrected string, withdrawn bool) {
 		t.Helper()
-		text := wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "", findings, "")
+		text := wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, "", findings, "")
 		wantText(t, text, "without withdrawing it. "+corrected)
 		if strings.Contains(text, "retracted a warning") != withdrawn {
 			t.Errorf("withdrawn: %v\n%s", withdrawn, text)
@@ -137,7 +137,7 @@ func TestRejectedAlertIsNoWarning(t *testing.T) {
 		t.Fatal("XA accepts an alert in a case of XC that it does not know")
 	}
 	for _, dirs := range [][]string{{a.export()}, {a.export(), b.export()}} {
-		got := findingsOf(conductIn(t, audited(t, dirs...), judge.Selection{}), "XB")
+		got := findingsOf(conductIn(t, audited(t, dirs...), audit.Selection{}), "XB")
 		if !strings.Contains(got, "rejected-warning:1") || strings.Contains(got, "warned") {
 			t.Errorf("of %d exports: %q", len(dirs), got)
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/testnet/quick"
@@ -26,7 +26,7 @@ func TestFloodIsShownBesideItsLapses(t *testing.T) {
 		return st
 	}
 	var waiting []*hotline.Statement
-	for range judge.FloodSize {
+	for range audit.FloodSize {
 		waiting = append(waiting, write("XA"))
 	}
 	waiting = append(waiting, write("XC"))
@@ -48,14 +48,14 @@ func TestFloodIsShownBesideItsLapses(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if len(r.Floods) != 1 || r.ExitCode() != judge.ExitTerms {
+	if len(r.Floods) != 1 || r.ExitCode() != audit.ExitTerms {
 		t.Fatalf("exit code %d, floods %+v", r.ExitCode(), r.Floods)
 	}
-	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != judge.FloodSize || f.Missed != judge.FloodSize+1 ||
+	if f := r.Floods[0]; f.Party != "XB" || f.From != "XA" || f.Peak != audit.FloodSize || f.Missed != audit.FloodSize+1 ||
 		f.Others != 1 || f.Ended == 0 {
 		t.Errorf("the flood is %+v", f)
 	}
-	if n := strings.Count(verdicts.String(), "during a flood"); n != judge.FloodSize+1 {
+	if n := strings.Count(verdicts.String(), "during a flood"); n != audit.FloodSize+1 {
 		t.Errorf("%d verdicts name the flood", n)
 	}
 	for out, want := range map[*strings.Builder]string{&text: "was given.\nOn ", &object: `"floods":[`, &page: "a flood of statements from"} {

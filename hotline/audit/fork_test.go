@@ -12,9 +12,9 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
@@ -22,15 +22,15 @@ import (
 
 // wantForkProof audits exports and fails unless they show one fork of a party with a proof. It
 // checks the proof file with only the convention's id.
-func wantForkProof(t *testing.T, w *world, of hotline.Party, exports ...string) *judge.ForkProof {
+func wantForkProof(t *testing.T, w *world, of hotline.Party, exports ...string) *audit.ForkProof {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "proofs")
-	r, err := judge.Replay(context.Background(), exports, judge.Options{TempDir: t.TempDir(), Proofs: dir})
+	r, err := audit.Replay(context.Background(), exports, audit.Options{TempDir: t.TempDir(), Proofs: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	at := slices.IndexFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.Fork && o.Party == of })
+	at := slices.IndexFunc(r.Observations, func(o audit.Observation) bool { return o.Code == audit.Fork && o.Party == of })
 	if at < 0 || r.Observations[at].Proof == "" {
 		t.Fatalf("no fork with a proof: %+v, not judged %q", r.Observations, r.NotJudged)
 	}
@@ -41,14 +41,14 @@ func wantForkProof(t *testing.T, w *world, of hotline.Party, exports ...string) 
 	if list, err := os.ReadDir(dir); err != nil || len(list) != 1 {
 		t.Errorf("%d files, %v", len(list), err)
 	}
-	p, err := judge.ReadForkProof(filepath.Join(dir, o.Proof), w.at(of).Convention.ID)
+	p, err := audit.ReadForkProof(filepath.Join(dir, o.Proof), w.at(of).Convention.ID)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if p.Party != of || p.Generation != 1 || !p.Pinned || p.Older.Size != o.Entry+1 {
 		t.Errorf("%+v proves another thing than %+v", p, o)
 	}
-	if _, err := judge.ReadForkProof(filepath.Join(dir, o.Proof), hotline.ID{1}); err == nil || !strings.Contains(err.Error(), "convention") {
+	if _, err := audit.ReadForkProof(filepath.Join(dir, o.Proof), hotline.ID{1}); err == nil || !strings.Contains(err.Error(), "convention") {
 		t.Errorf("under another convention: %v", err)
 	}
 	var b bytes.Buffer
@@ -145,27 +145,27 @@ func TestForkUnderARetiredKeySaysSo(t *testing.T) {
 	page.Log = a.Key(page.Log.Algorithm(), "second log").Public()
 	a.do(&ledger.Command{Type: ledger.Document, Document: a.SignDirectory(page)})
 	a.Log = a.Key(page.Log.Algorithm(), "second log")
-	fork := func(opt judge.Options, exports ...string) string {
+	fork := func(opt audit.Options, exports ...string) string {
 		t.Helper()
 		opt.TempDir = t.TempDir()
-		r, err := judge.Replay(t.Context(), exports, opt)
+		r, err := audit.Replay(t.Context(), exports, opt)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer r.Close()
-		at := slices.IndexFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.Fork })
+		at := slices.IndexFunc(r.Observations, func(o audit.Observation) bool { return o.Code == audit.Fork })
 		if at < 0 {
 			t.Fatalf("no fork: %+v", r.Observations)
 		}
 		return r.Observations[at].Text
 	}
 	proofs, held := t.TempDir(), holder.at("XB").export()
-	if said := fork(judge.Options{Proofs: proofs}, underOldKey, held); strings.Contains(said, "retired") {
+	if said := fork(audit.Options{Proofs: proofs}, underOldKey, held); strings.Contains(said, "retired") {
 		t.Errorf("under the key in force: %s", said)
 	}
-	wantText(t, fork(judge.Options{}, a.export(), held), "rests on a retired key", "directory 2 of XA", "XB held it in entry")
+	wantText(t, fork(audit.Options{}, a.export(), held), "rests on a retired key", "directory 2 of XA", "XB held it in entry")
 	files, _ := filepath.Glob(filepath.Join(proofs, "*"))
-	wantText(t, fork(judge.Options{Forks: files}, a.export()), "rests on a retired key", "could have made it later")
+	wantText(t, fork(audit.Options{Forks: files}, a.export()), "rests on a retired key", "could have made it later")
 }
 
 // Promise: honest logs give no proof file, and without Options.Proofs no audit does.
@@ -173,12 +173,12 @@ func TestHonestLogsLeaveNoProof(t *testing.T) {
 	t.Parallel()
 	w, _ := shortStory(t, "one")
 	dir := filepath.Join(t.TempDir(), "proofs")
-	r, err := judge.Replay(context.Background(), []string{w.at("XA").export(), w.at("XB").export()}, judge.Options{TempDir: t.TempDir(), Proofs: dir})
+	r, err := audit.Replay(context.Background(), []string{w.at("XA").export(), w.at("XB").export()}, audit.Options{TempDir: t.TempDir(), Proofs: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	if list, err := os.ReadDir(dir); err != nil || len(list) != 0 || r.ExitCode() != judge.ExitClean {
+	if list, err := os.ReadDir(dir); err != nil || len(list) != 0 || r.ExitCode() != audit.ExitClean {
 		t.Errorf("%v, %v, %+v", list, err, r.Observations)
 	}
 }
@@ -202,12 +202,12 @@ func TestReadForkProofRefuses(t *testing.T) {
 		if err := os.WriteFile(file, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := judge.ReadForkProof(file, hotline.ID{}); err == nil || !strings.Contains(err.Error(), "file.proof proves nothing: ") {
+		if _, err := audit.ReadForkProof(file, hotline.ID{}); err == nil || !strings.Contains(err.Error(), "file.proof proves nothing: ") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	for _, name := range []string{t.TempDir(), filepath.Join(t.TempDir(), "missing")} {
-		if _, err := judge.ReadForkProof(name, hotline.ID{}); err == nil || !strings.Contains(err.Error(), name) {
+		if _, err := audit.ReadForkProof(name, hotline.ID{}); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -221,7 +221,7 @@ func TestProofBesideTheExportsIsReported(t *testing.T) {
 	q, inbox := a.askToStop("XB"), t.TempDir()
 	other := c.exportOf(c.forge(c.entries, c.Detection(w.now+1).Raw))
 	c.submit(c.Detection(w.now))
-	r, err := judge.Replay(t.Context(), []string{other, c.export()}, judge.Options{TempDir: t.TempDir(), Proofs: inbox})
+	r, err := audit.Replay(t.Context(), []string{other, c.export()}, audit.Options{TempDir: t.TempDir(), Proofs: inbox})
 	if err != nil || r.Close() != nil || os.CopyFS(filepath.Join(inbox, "XA"), os.DirFS(a.export())) != nil ||
 		os.WriteFile(filepath.Join(inbox, "empty.proof"), nil, 0o600) != nil {
 		t.Fatal(err)
@@ -230,16 +230,16 @@ func TestProofBesideTheExportsIsReported(t *testing.T) {
 	if err != nil || len(found.Forks) != 1 || len(found.Skipped) != 1 || len(found.Refused) != 1 {
 		t.Fatalf("%+v, %v", found, err)
 	}
-	opt := judge.Options{TempDir: t.TempDir(), Forks: slices.Repeat(found.Forks, 2)}
-	if r, err = judge.Replay(t.Context(), found.Dirs, opt); err != nil {
+	opt := audit.Options{TempDir: t.TempDir(), Forks: slices.Repeat(found.Forks, 2)}
+	if r, err = audit.Replay(t.Context(), found.Dirs, opt); err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
 	wantFound(t, r, "fork@XC")
 	wantText(t, conclusionOf(t, r), "broken rule or proof concerning XC.",
-		"XC: "+codebook.Open(codebook.English).Word("observation", string(judge.Fork)))
+		"XC: "+codebook.Open(codebook.English).Word("observation", string(audit.Fork)))
 	if sum, err := dossier.Write(t.Context(), filepath.Join(t.TempDir(), "dossier"), *q.InCase(), found.Dirs, nil, opt); err != nil ||
-		sum.Exit != judge.ExitClean {
+		sum.Exit != audit.ExitClean {
 		t.Errorf("the dossier: %+v, %v", sum, err)
 	}
 	stranger := newWorld(t, terms(), "XA", "XC").at("XA").export()
@@ -260,25 +260,25 @@ func TestDossierGivesNoAllClearAfterAKnownFork(t *testing.T) {
 	a.confirm(q, hotline.TrafficEnded)
 	other := b.exportOf(b.forge(b.entries, b.Detection(w.now+1).Raw))
 	b.submit(b.Detection(w.now))
-	r, err := judge.Replay(t.Context(), []string{other, b.export()}, judge.Options{TempDir: t.TempDir(), Proofs: proofs})
+	r, err := audit.Replay(t.Context(), []string{other, b.export()}, audit.Options{TempDir: t.TempDir(), Proofs: proofs})
 	if err != nil || r.Close() != nil {
 		t.Fatal(err)
 	}
 	forks, _ := filepath.Glob(filepath.Join(proofs, "*.proof")) // the pattern is well-formed
 	for _, known := range [][]string{nil, forks} {
-		out, opt := filepath.Join(t.TempDir(), "dossier"), judge.Options{TempDir: t.TempDir(), Forks: known}
+		out, opt := filepath.Join(t.TempDir(), "dossier"), audit.Options{TempDir: t.TempDir(), Forks: known}
 		sum, err := dossier.Write(t.Context(), out, *q.InCase(), []string{a.export(), b.export()}, nil, opt)
-		if err != nil || sum.Exit != judge.ExitClean {
+		if err != nil || sum.Exit != audit.ExitClean {
 			t.Fatalf("%+v, %v", sum, err)
 		}
-		if checked, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
+		if checked, err := dossier.Check(t.Context(), out, audit.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
 			t.Errorf("%+v, %v", checked, err)
 		}
 		exports, _, err := export.ExpandDossiers([]string{out})
 		if err != nil {
 			t.Fatal(err)
 		}
-		conduct := conductIn(t, audited(t, exports...), judge.Selection{})
+		conduct := conductIn(t, audited(t, exports...), audit.Selection{})
 		if got := findingsOf(conduct, "XB"); conduct.AllClear != (known == nil) || (got == "fork-left-out:1") == (known == nil) {
 			t.Errorf("%d proofs: all-clear %t with %q", len(known), conduct.AllClear, got)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
@@ -127,7 +127,7 @@ func TestStatementOfAnotherInTheOwnPlaceAccusesNobodyElse(t *testing.T) {
 			t.Errorf("observed %+v", o)
 		}
 	}
-	if !slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Entry == uint64(at) && o.Code == judge.DecisionDiffers }) {
+	if !slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.Entry == uint64(at) && o.Code == audit.DecisionDiffers }) {
 		t.Errorf("XA is not told of what it logged: %+v", r.Observations)
 	}
 	if i, err := r.Interval("XC", 1, c.state.Size()-1); err != nil || i.Before != 0 && i.Before < w.now {
@@ -165,7 +165,7 @@ func TestForkIsToldBesideManyFalseHeads(t *testing.T) {
 	skipUnlessLong(t)
 	w := newWorld(t, terms(), "XA", "XB")
 	a, b := w.at("XA"), w.at("XB")
-	for range judge.MaxObservations + 1 {
+	for range audit.MaxObservations + 1 {
 		a.send(a.submit(textWithHead(a, 1, tlog.Hash{1})), "XB")
 		w.pass(second)
 	}
@@ -179,7 +179,7 @@ func TestForkIsToldBesideManyFalseHeads(t *testing.T) {
 }
 
 // blameIn returns the headline of a report, and its page and texts that have a conclusion.
-func blameIn(t *testing.T, r *judge.Report) (headline string, texts []string) {
+func blameIn(t *testing.T, r *audit.Report) (headline string, texts []string) {
 	t.Helper()
 	conclusion := conclusionOf(t, r)
 	return strings.Split(conclusion, "\n")[2], []string{conclusion, text(t, r), html.UnescapeString(pageOf(t, r))}
@@ -222,8 +222,8 @@ func TestFalseHeadIsNotPutOnItsSender(t *testing.T) {
 			wantNoText(t, text, inEnglish("audit.conduct-broken", "party", "XA"),
 				"  XA: "+inEnglish("observation.head-not-in-log"))
 		}
-		sender := conductIn(t, r, judge.Selection{}).Parties[0]
-		if sender.Clear || r.ExitCode() != judge.ExitProtocol || !slices.Contains(observationCodes(r), "head-not-in-log@XA") {
+		sender := conductIn(t, r, audit.Selection{}).Parties[0]
+		if sender.Clear || r.ExitCode() != audit.ExitProtocol || !slices.Contains(observationCodes(r), "head-not-in-log@XA") {
 			t.Errorf("the sender is cleared: %+v, %v", sender, observationCodes(r))
 		}
 	}

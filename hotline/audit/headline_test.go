@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -93,8 +93,8 @@ func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 		hotlinetest.Re(inquiry.ID), hotlinetest.Reason("mistaken"))
 	a.send(a.submit(a.By(h, &hotline.Words{Text: "A mistake."}, "O1", "R1")), "XB")
 	retracted := []string{a.export(), w.at("XB").export()}
-	if !slices.ContainsFunc(all(t, audited(t, retracted...).Verdicts()), func(v judge.Verdict) bool {
-		return v.Overdue && v.Outcome == judge.Withdrawn
+	if !slices.ContainsFunc(all(t, audited(t, retracted...).Verdicts()), func(v audit.Verdict) bool {
+		return v.Overdue && v.Outcome == audit.Withdrawn
 	}) {
 		t.Fatal("no duty was withdrawn after its deadline")
 	}
@@ -141,7 +141,7 @@ func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 }
 
 // headlineOf returns the sentences of the headline, without the last, which dates it.
-func headlineOf(t *testing.T, r *judge.Report) string {
+func headlineOf(t *testing.T, r *audit.Report) string {
 	t.Helper()
 	headline, _, _ := strings.Cut(strings.Split(conclusionOf(t, r), "\n\n")[1], "The entries end")
 	return strings.TrimSpace(headline)
@@ -180,7 +180,7 @@ func TestHeadlineNamesNobodyForAClaim(t *testing.T) {
 	c.acknowledge(b.say(b.By(h, &hotline.Information{Text: "It goes on."}, "O1")))
 	a.acknowledge(c.say(c.warn("XA", w.now-10*oneDay)))
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, judge.ExitClean, "", "end-unconfirmed:2 refused:1 no-outcome:1 only-interim:1",
+	wantText(t, wantConduct(t, r, audit.ExitClean, "", "end-unconfirmed:2 refused:1 no-outcome:1 only-interim:1",
 		"slow-warning:1 traffic-continues:1 done-but-continues:1 warned:1"), "XC warned XA more than seven days after")
 	headline := headlineOf(t, r)
 	if wantText(t, headline, "A victim says that an attack continues.", refused, stalled); partyCode.MatchString(headline) {
@@ -203,8 +203,8 @@ func TestUnreadableWarningIsNoWarningInTime(t *testing.T) {
 	b.acknowledge(alert)
 	const claim = "XB says that it could not read a warning by XA"
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, judge.ExitClean, "unreadable-warning:1", "", ""), "1         1         0   deadlines met")
-	for _, r := range []*judge.Report{r, audited(t, a.export()), audited(t, b.export())} {
+	wantText(t, wantConduct(t, r, audit.ExitClean, "unreadable-warning:1", "", ""), "1         1         0   deadlines met")
+	for _, r := range []*audit.Report{r, audited(t, a.export()), audited(t, b.export())} {
 		wantText(t, headlineOf(t, r), "its addressee says that it could not read it")
 		wantText(t, conclusionOf(t, r), "A warning that XA sent could not be read, by the word of XB")
 	}
@@ -218,6 +218,6 @@ func TestUnreadableWarningIsNoWarningInTime(t *testing.T) {
 	h := alert.Header
 	h.Issued = w.now
 	b.acknowledge(a.say(a.By(h, hotlinetest.AlertBody(), "O1", "R1")))
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "warned-again:1 warned:1", "", ""),
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, "warned-again:1 warned:1", "", ""),
 		"no broken rule", "The longest gap was 20 min.")
 }

@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -98,10 +98,10 @@ func FuzzCheckpointText(f *testing.F) {
 }
 
 // unusableWith fails unless an audit of dirs is refused with this text.
-func unusableWith(t *testing.T, text string, opt judge.Options, dirs ...string) {
+func unusableWith(t *testing.T, text string, opt audit.Options, dirs ...string) {
 	t.Helper()
 	opt.TempDir = t.TempDir()
-	r, err := judge.Replay(context.Background(), dirs, opt)
+	r, err := audit.Replay(context.Background(), dirs, opt)
 	if err == nil {
 		r.Close()
 		t.Fatalf("judged, but %s", text)
@@ -125,15 +125,15 @@ func TestHostileFileNamesAreShownHarmless(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(full, name), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, extra := judge.Replay(context.Background(), []string{full}, judge.Options{TempDir: t.TempDir()})
-	_, missing := judge.Replay(context.Background(), []string{filepath.Join(full, name, name)}, judge.Options{TempDir: t.TempDir()})
+	_, extra := audit.Replay(context.Background(), []string{full}, audit.Options{TempDir: t.TempDir()})
+	_, missing := audit.Replay(context.Background(), []string{filepath.Join(full, name, name)}, audit.Options{TempDir: t.TempDir()})
 	out, _ := dossierOf(t, *sentOf(t, a, hotline.KindProgress).InCase(), []string{a.export()})
 	check := func(change func(name string) error) error {
 		dir := copyDir(t, out)
 		if err := change(filepath.Join(dir, name)); err != nil {
 			t.Fatal(err)
 		}
-		_, err := dossier.Check(context.Background(), dir, judge.Options{TempDir: t.TempDir()})
+		_, err := dossier.Check(context.Background(), dir, audit.Options{TempDir: t.TempDir()})
 		return err
 	}
 	added := check(func(name string) error { return os.WriteFile(name, nil, 0o600) })
@@ -178,7 +178,7 @@ func TestManyAddresseesOpenFewFiles(t *testing.T) {
 			entries = a.forge(entries, sign(raw), sequences...)
 		}
 		temporary, most := t.TempDir(), 0
-		r, err := judge.Replay(context.Background(), []string{a.exportOf(entries)}, judge.Options{TempDir: temporary, Progress: func(_, _ uint64) {
+		r, err := audit.Replay(context.Background(), []string{a.exportOf(entries)}, audit.Options{TempDir: temporary, Progress: func(_, _ uint64) {
 			list, err := filepath.Glob(filepath.Join(temporary, "*", "sequences-*"))
 			if most = max(most, len(list)); err != nil {
 				t.Error(err)
@@ -206,18 +206,18 @@ func TestUnusableInputIsRefusedByName(t *testing.T) {
 	pair := pairOf(t, full, "XB")
 	other := newWorld(t, hotlineTerms(2), "XA", "XB").at("XB").export()
 
-	unusableWith(t, "0 directories", judge.Options{})
-	unusableWith(t, "missing", judge.Options{}, filepath.Join(full, "missing"))
-	unusableWith(t, "given twice", judge.Options{}, full, full+"/")
-	unusableWith(t, "another convention", judge.Options{}, full, other)
-	unusableWith(t, "which was demanded", judge.Options{Convention: hotline.ID{1}}, full)
+	unusableWith(t, "0 directories", audit.Options{})
+	unusableWith(t, "missing", audit.Options{}, filepath.Join(full, "missing"))
+	unusableWith(t, "given twice", audit.Options{}, full, full+"/")
+	unusableWith(t, "another convention", audit.Options{}, full, other)
+	unusableWith(t, "which was demanded", audit.Options{Convention: hotline.ID{1}}, full)
 
 	change := func(name, from string, edit func(dir string) error) {
 		dir := copyDir(t, from)
 		if err := edit(dir); err != nil {
 			t.Fatal(err)
 		}
-		unusableWith(t, name, judge.Options{}, dir)
+		unusableWith(t, name, audit.Options{}, dir)
 	}
 	write := func(name string, data []byte) func(string) error {
 		return func(dir string) error { return os.WriteFile(filepath.Join(dir, name), data, 0o600) }
@@ -249,7 +249,7 @@ func TestUnusableInputIsRefusedByName(t *testing.T) {
 	change("tile", full, func(dir string) error { return os.RemoveAll(filepath.Join(dir, "tile/0")) })
 
 	early := a.exportOf(a.entries[:3])
-	unusableWith(t, "holds no directory of XA", judge.Options{}, early)
+	unusableWith(t, "holds no directory of XA", audit.Options{}, early)
 	if err := export.WritePairExport(pair, filepath.Join(t.TempDir(), "x"), "XB"); err == nil {
 		t.Error("a pair export was made of a pair export")
 	}
@@ -282,7 +282,7 @@ func TestCancelledAuditEnds(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	tmp := t.TempDir()
-	_, err := judge.Replay(ctx, []string{dir}, judge.Options{TempDir: tmp, Progress: func(done, total uint64) { cancel() }})
+	_, err := audit.Replay(ctx, []string{dir}, audit.Options{TempDir: tmp, Progress: func(done, total uint64) { cancel() }})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("error %v", err)
 	}
@@ -304,7 +304,7 @@ func TestResultDoesNotDependOnTheWorkers(t *testing.T) {
 func sameForAllWorkers(t *testing.T, dir string) {
 	var first string
 	for _, workers := range []int{1, 2, 7} {
-		r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: t.TempDir(), Workers: workers})
+		r, err := audit.Replay(context.Background(), []string{dir}, audit.Options{TempDir: t.TempDir(), Workers: workers})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -319,7 +319,7 @@ func sameForAllWorkers(t *testing.T, dir string) {
 	}
 }
 
-func text(t testing.TB, r *judge.Report) string {
+func text(t testing.TB, r *audit.Report) string {
 	t.Helper()
 	var b strings.Builder
 	if err := errors.Join(render.WriteReport(r, &b, render.TextOptions{All: true}), render.WriteJSON(r, io.Discard)); err != nil {
@@ -334,7 +334,7 @@ func sameWithNothingAhead(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	defer x.Close()
-	log, proofs, err := judge.ReplaySequentially(x, t.TempDir())
+	log, proofs, err := audit.ReplaySequentially(x, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,14 +8,14 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/ledger"
 )
 
 const second = hotline.Time(1000)
 
 // wantInterval compares the provable interval of one entry of a first generation.
-func wantInterval(t *testing.T, r *judge.Report, p hotline.Party, entry uint64, want judge.Interval) {
+func wantInterval(t *testing.T, r *audit.Report, p hotline.Party, entry uint64, want audit.Interval) {
 	t.Helper()
 	got, err := r.Interval(p, 1, entry)
 	if err != nil || got != want {
@@ -59,15 +59,15 @@ func TestIntervalIsTheTightestThatOthersSigned(t *testing.T) {
 	t0 := w.now - 3*second
 	a, b := w.at("XA"), w.at("XB")
 	alone := audited(t, a.export())
-	wantInterval(t, alone, "XA", sent, judge.Interval{Before: t0 + second, BeforeBy: "XB"})
-	wantInterval(t, alone, "XA", 0, judge.Interval{Before: t0 + second, BeforeBy: "XB"})
-	wantInterval(t, alone, "XA", receipted, judge.Interval{After: t0 + second, AfterBy: "XB"})
-	wantInterval(t, alone, "XA", answer, judge.Interval{After: t0 + 2*second, AfterBy: "XB"})
+	wantInterval(t, alone, "XA", sent, audit.Interval{Before: t0 + second, BeforeBy: "XB"})
+	wantInterval(t, alone, "XA", 0, audit.Interval{Before: t0 + second, BeforeBy: "XB"})
+	wantInterval(t, alone, "XA", receipted, audit.Interval{After: t0 + second, AfterBy: "XB"})
+	wantInterval(t, alone, "XA", answer, audit.Interval{After: t0 + 2*second, AfterBy: "XB"})
 
 	both := audited(t, a.export(), b.export())
-	wantInterval(t, both, "XA", sent, judge.Interval{Before: t0 + second, BeforeBy: "XB"})
-	wantInterval(t, both, "XA", answer, judge.Interval{After: t0 + 2*second, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
-	wantInterval(t, both, "XB", received, judge.Interval{After: t0, AfterBy: "XA", Before: t0 + second, BeforeBy: "XA"})
+	wantInterval(t, both, "XA", sent, audit.Interval{Before: t0 + second, BeforeBy: "XB"})
+	wantInterval(t, both, "XA", answer, audit.Interval{After: t0 + 2*second, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
+	wantInterval(t, both, "XB", received, audit.Interval{After: t0, AfterBy: "XA", Before: t0 + second, BeforeBy: "XA"})
 	i, err := both.Interval("XA", 1, answer)
 	if d, ok := i.Width(); err != nil || !ok || d != time.Second {
 		t.Errorf("width %v, %v, %v", d, ok, err)
@@ -100,12 +100,12 @@ func TestIntervalOfAPairExport(t *testing.T) {
 		wantInterval(t, pair, "XA", entry, i)
 	}
 	hidden := a.results[other.ID].Index
-	wantInterval(t, pair, "XA", hidden, judge.Interval{After: w.now - 3*second + second, AfterBy: "XB"})
-	wantInterval(t, full, "XA", hidden, judge.Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
+	wantInterval(t, pair, "XA", hidden, audit.Interval{After: w.now - 3*second + second, AfterBy: "XB"})
+	wantInterval(t, full, "XA", hidden, audit.Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
 	wantInterval(t, audited(t, a.pair("XB"), a.pair("XC")), "XA", hidden,
-		judge.Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
-	wantInterval(t, full, "XA", receipted, judge.Interval{After: w.now - 3*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
-	wantInterval(t, full, "XA", answer, judge.Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
+		audit.Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
+	wantInterval(t, full, "XA", receipted, audit.Interval{After: w.now - 3*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
+	wantInterval(t, full, "XA", answer, audit.Interval{After: w.now - 2*second, AfterBy: "XB", Before: w.now, BeforeBy: "XC"})
 }
 
 // Promise: cosignatures, checkpoints in a witness's log and heads in statements also bound an
@@ -119,13 +119,13 @@ func TestIntervalByWitnesses(t *testing.T) {
 	t0 := w.now
 	w.now = (t0/second + 20) * second
 	note := a.cosignedBy(len(a.entries), "XB")
-	wantInterval(t, audited(t, addCosigned(t, a.export(), note)), "XA", last, judge.Interval{Before: w.now + 999, BeforeBy: "XB"})
+	wantInterval(t, audited(t, addCosigned(t, a.export(), note)), "XA", last, audit.Interval{Before: w.now + 999, BeforeBy: "XB"})
 	w.now -= 10 * second
 	c.witness("XA", a.checkpoint(a.entries))
 	recorded := uint64(len(c.entries) - 1)
 	r := audited(t, addCosigned(t, a.export(), note), c.export())
-	wantInterval(t, r, "XA", last, judge.Interval{Before: w.now, BeforeBy: "XC"})
-	wantInterval(t, r, "XC", recorded, judge.Interval{After: t0, AfterBy: "XA"})
+	wantInterval(t, r, "XA", last, audit.Interval{Before: w.now, BeforeBy: "XC"})
+	wantInterval(t, r, "XC", recorded, audit.Interval{After: t0, AfterBy: "XA"})
 
 	claimed, err := tlog.ClaimedCheckpoint(note)
 	if err != nil {
@@ -139,8 +139,8 @@ func TestIntervalByWitnesses(t *testing.T) {
 	named := b.results[st.ID].Index
 	w.now += 5 * second
 	b.send(st, "XA")
-	wantInterval(t, audited(t, a.export()), "XA", last, judge.Interval{Before: w.now - 5*second, BeforeBy: "XB"})
-	wantInterval(t, audited(t, a.export(), b.export()), "XB", named, judge.Interval{After: t0, AfterBy: "XA", Before: w.now, BeforeBy: "XA"})
+	wantInterval(t, audited(t, a.export()), "XA", last, audit.Interval{Before: w.now - 5*second, BeforeBy: "XB"})
+	wantInterval(t, audited(t, a.export(), b.export()), "XB", named, audit.Interval{After: t0, AfterBy: "XA", Before: w.now, BeforeBy: "XA"})
 }
 
 // anchor returns the newest head of a log with new cosignatures of witnesses.
@@ -180,15 +180,15 @@ func TestIntervalByAnAnchor(t *testing.T) {
 	sent, received := a.results[st.ID].Index, newestOf(t, b, hotline.EntryReceived)
 	r := audited(t, a.export())
 	wantFound(t, r)
-	wantInterval(t, r, "XA", sent, judge.Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
-	wantInterval(t, r, "XA", before, judge.Interval{Before: t0 + 999, BeforeBy: "XB"})
+	wantInterval(t, r, "XA", sent, audit.Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
+	wantInterval(t, r, "XA", before, audit.Interval{Before: t0 + 999, BeforeBy: "XB"})
 	r = audited(t, b.export())
 	wantFound(t, r)
-	wantInterval(t, r, "XB", received, judge.Interval{After: t0 + 2*second, AfterBy: "XA"})
+	wantInterval(t, r, "XB", received, audit.Interval{After: t0 + 2*second, AfterBy: "XA"})
 	r = audited(t, a.export(), b.export(), w.at("XC").export())
 	wantFound(t, r)
-	wantInterval(t, r, "XA", sent, judge.Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
-	wantInterval(t, audited(t, a.pair("XB")), "XA", sent, judge.Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
+	wantInterval(t, r, "XA", sent, audit.Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
+	wantInterval(t, audited(t, a.pair("XB")), "XA", sent, audit.Interval{After: t0, AfterBy: "XB", Before: t0 + 3*second, BeforeBy: "XB"})
 }
 
 // Promise: an anchor is compared with its log. An anchor of a tree that the log never had proves
@@ -243,7 +243,7 @@ func TestIntervalOfContradictingClocks(t *testing.T) {
 	r := audited(t, a.export())
 	wantFound(t, r)
 	index := a.results[st.ID].Index
-	wantInterval(t, r, "XA", index, judge.Interval{After: w.now, AfterBy: "XC", Before: w.now - 50*second, BeforeBy: "XB"})
+	wantInterval(t, r, "XA", index, audit.Interval{After: w.now, AfterBy: "XC", Before: w.now - 50*second, BeforeBy: "XB"})
 	i, err := r.Interval("XA", 1, index)
 	if err != nil {
 		t.Fatal(err)
@@ -267,8 +267,8 @@ func TestUnprovenTimeBoundsNothing(t *testing.T) {
 	a.send(st, "XB")
 	r := audited(t, a.export(), b.export())
 	wantFound(t, r)
-	wantInterval(t, r, "XA", a.results[st.ID].Index, judge.Interval{})
-	wantInterval(t, r, "XB", newestOf(t, b, hotline.EntryReceived), judge.Interval{After: w.now, AfterBy: "XA", Before: w.now, BeforeBy: "XA"})
+	wantInterval(t, r, "XA", a.results[st.ID].Index, audit.Interval{})
+	wantInterval(t, r, "XB", newestOf(t, b, hotline.EntryReceived), audit.Interval{After: w.now, AfterBy: "XA", Before: w.now, BeforeBy: "XA"})
 }
 
 // Promise: unproven times also give no bound after the replay has stopped. It is then unknown which
@@ -288,7 +288,7 @@ func TestUnprovenTimeBoundsNothingAfterADifference(t *testing.T) {
 	i := last(t, entries, hotline.EntrySent)
 	entries[i] = editEntry(t, entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Sent).Voters = 2 })
 	r := audited(t, a.exportOf(entries), b.export())
-	if slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.TimeContradiction }) {
+	if slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.Code == audit.TimeContradiction }) {
 		t.Errorf("an unproven time accuses: %v", observationCodes(r))
 	}
 	received, err := r.Interval("XB", 1, newestOf(t, b, hotline.EntryReceived))

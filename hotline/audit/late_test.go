@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -67,7 +67,7 @@ func TestReportsAndAnswersThatAreLate(t *testing.T) {
 		if o.Done != w.now || !strings.Contains(o.Text, "it was done at") {
 			t.Errorf("%+v was done at %d", o, w.now)
 		}
-		if o.Code == judge.FinalOverdue != strings.Contains(o.Text, `is "staff"`) {
+		if o.Code == audit.FinalOverdue != strings.Contains(o.Text, `is "staff"`) {
 			t.Errorf("%+v and its reason", o)
 		}
 	}

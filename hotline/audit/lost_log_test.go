@@ -8,9 +8,9 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
@@ -66,7 +66,7 @@ func TestRejectedReplyIsNamed(t *testing.T) {
 				t.Errorf("XB is blamed:\n%s", text)
 			}
 		}
-		wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XB"), "no-outcome:1", "end-unconfirmed:1")
+		wantText(t, findingsOf(conductIn(t, r, audit.Selection{}), "XB"), "no-outcome:1", "end-unconfirmed:1")
 	}
 }
 
@@ -99,7 +99,7 @@ func TestDeadlinesAfterLossAreMarked(t *testing.T) {
 	missOne(func() { loser.loseLog(victim) })
 	r := audited(t, victim.export())
 	wantText(t, conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.after-loss", "parties", "XB", "count", "1"))
-	wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XB"), "not-done/others-word:2")
+	wantText(t, findingsOf(conductIn(t, r, audit.Selection{}), "XB"), "not-done/others-word:2")
 }
 
 // Promise: a dossier of 0.11 with a retracted question and a rejected reply still verifies, and its
@@ -113,7 +113,7 @@ func TestReleasedDossierWithRetractionAndRejectionVerifies(t *testing.T) {
 	}
 	dir := filepath.Dir(filepath.Dir(packed.Dirs[0]))
 	wantText(t, string(mustRead(t, dir, export.FileQuestions)), `"reached":true`)
-	sum, err := dossier.Check(t.Context(), dir, judge.Options{TempDir: t.TempDir()})
+	sum, err := dossier.Check(t.Context(), dir, audit.Options{TempDir: t.TempDir()})
 	if err != nil || sum.Outdated || sum.OutdatedVerdicts || strings.Contains(sum.Reworded, export.FileQuestions) {
 		t.Fatalf("%+v, %v", sum, err)
 	}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"testing"
 
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // sortedRows returns the parts of a report as sorted lines: statements, entries, rungs and line
 // tests.
-func sortedRows(t testing.TB, r *judge.Report) (list []string) {
+func sortedRows(t testing.TB, r *audit.Report) (list []string) {
 	for _, s := range all(t, r.Statements()) {
 		list = append(list, fmt.Sprintf("%+v", s))
 	}
@@ -44,13 +44,13 @@ func TestSeveralExportsOfOneLogTellOnce(t *testing.T) {
 		if name == "the line" {
 			continue
 		}
-		key := func(s judge.Statement) string { return s.ID + string(s.To) }
+		key := func(s audit.Statement) string { return s.ID + string(s.To) }
 		full := all(t, audited(t, a.export()).Statements())
 		parts := all(t, audited(t, a.pair("XB"), a.pair("XC")).Statements())
-		for _, list := range [][]judge.Statement{full, parts} {
-			slices.SortFunc(list, func(x, y judge.Statement) int { return cmp.Compare(key(x), key(y)) })
+		for _, list := range [][]audit.Statement{full, parts} {
+			slices.SortFunc(list, func(x, y audit.Statement) int { return cmp.Compare(key(x), key(y)) })
 		}
-		if full = slices.DeleteFunc(full, func(s judge.Statement) bool { return s.To == "" }); !slices.Equal(parts, full) {
+		if full = slices.DeleteFunc(full, func(s audit.Statement) bool { return s.To == "" }); !slices.Equal(parts, full) {
 			t.Errorf("%d statements by the two parts of the log, %d by the whole", len(parts), len(full))
 			for i := range min(len(parts), len(full)) {
 				if parts[i] != full[i] {

@@ -11,9 +11,9 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -65,9 +65,9 @@ func (s *stranger) tender(st *hotline.Statement) {
 	s.deliver(st, st.Header.To[0])
 }
 
-func auditedAsOwnProgram(t *testing.T, p hotline.Party, dirs ...string) *judge.Report {
+func auditedAsOwnProgram(t *testing.T, p hotline.Party, dirs ...string) *audit.Report {
 	t.Helper()
-	r, err := judge.Replay(t.Context(), dirs, judge.Options{TempDir: t.TempDir(), OwnProgram: []hotline.Party{p}})
+	r, err := audit.Replay(t.Context(), dirs, audit.Options{TempDir: t.TempDir(), OwnProgram: []hotline.Party{p}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func TestOwnProgramIsJudgedByWhatOthersSee(t *testing.T) {
 			if wantFound(t, r, c.observed...); c.findings != "" {
 				wantText(t, wantConduct(t, r, len(c.observed), "", c.findings, ""), "By the auditor's choice")
 			}
-			if clear := conductIn(t, r, judge.Selection{}).AllClear; clear != (name == "in time") {
+			if clear := conductIn(t, r, audit.Selection{}).AllClear; clear != (name == "in time") {
 				t.Errorf("all-clear: %t", clear)
 			}
 		})
@@ -148,15 +148,15 @@ func TestComputedDutiesEqualReplayedOnes(t *testing.T) {
 			p.tick()
 			dirs = append(dirs, p.export())
 		}
-		facts := func(r *judge.Report) (list []string) {
-			for _, v := range verdictsOf(t, r, func(v *judge.Verdict) bool { return owed(v) && v.Peer != "" }) {
+		facts := func(r *audit.Report) (list []string) {
+			for _, v := range verdictsOf(t, r, func(v *audit.Verdict) bool { return owed(v) && v.Peer != "" }) {
 				list = append(list, fmt.Sprintln(v.Party, v.Text, v.OpenedBy, v.Due, v.Outcome, v.Code, v.Entry, v.Ended, v.Retracted))
 			}
 			return slices.Sorted(slices.Values(list))
 		}
 		want := facts(audited(t, dirs...))
 		for p := range w.parties {
-			if r := auditedAsOwnProgram(t, p, dirs...); len(want) == 0 || !slices.Equal(facts(r), want) || r.ExitCode() == judge.ExitProtocol {
+			if r := auditedAsOwnProgram(t, p, dirs...); len(want) == 0 || !slices.Equal(facts(r), want) || r.ExitCode() == audit.ExitProtocol {
 				t.Errorf("%s: %v; computed\n%s\nreplayed\n%s", p, observationCodes(r), facts(r), want)
 			}
 		}
@@ -186,7 +186,7 @@ func TestDossierWithAnOwnProgram(t *testing.T) {
 	_, a, b, _ := newTrio(t, terms())
 	q, dir := a.askToStop("XB"), filepath.Join(t.TempDir(), "dossier")
 	if _, err := dossier.Write(t.Context(), dir, *q.InCase(), []string{a.export(), b.export()}, nil,
-		judge.Options{OwnProgram: []hotline.Party{"XB"}}); err != nil {
+		audit.Options{OwnProgram: []hotline.Party{"XB"}}); err != nil {
 		t.Fatal(err)
 	}
 	wantText(t, string(mustRead(t, dir, "README.txt")), "--own-program XB", "The maker of this dossier chose")
@@ -194,11 +194,11 @@ func TestDossierWithAnOwnProgram(t *testing.T) {
 	if wantText(t, page, "The maker of this dossier chose"); strings.Contains(page, "auditor&#39;s choice") {
 		t.Error("the page calls the maker's choice the auditor's")
 	}
-	if sum, err := dossier.Check(t.Context(), dir, judge.Options{OwnProgram: []hotline.Party{"XB"}}); err != nil || sum.Reworded != "" || sum.Exit != 0 {
+	if sum, err := dossier.Check(t.Context(), dir, audit.Options{OwnProgram: []hotline.Party{"XB"}}); err != nil || sum.Reworded != "" || sum.Exit != 0 {
 		t.Errorf("%+v, %v", sum, err)
 	}
 	for _, own := range [][]hotline.Party{nil, {"XB", "XZ"}} {
-		if _, err := dossier.Check(t.Context(), dir, judge.Options{OwnProgram: own}); !errors.Is(err, export.ErrUnusable) {
+		if _, err := dossier.Check(t.Context(), dir, audit.Options{OwnProgram: own}); !errors.Is(err, export.ErrUnusable) {
 			t.Errorf("checked with %v: %v", own, err)
 		}
 	}
@@ -235,12 +235,12 @@ func TestOwnProgramHidesNoRecordedLapse(t *testing.T) {
 				b.tick()
 			}
 			r := auditedAsOwnProgram(t, "XB", append(w.exports(), b.pair("XC"))...)
-			duties := func(v *judge.Verdict) bool { return v.Party == "XB" && v.Class <= hotline.DutyRatify }
+			duties := func(v *audit.Verdict) bool { return v.Party == "XB" && v.Class <= hotline.DutyRatify }
 			wantFound(t, r, append(want, "assess-overdue@XB")...)
 			if list := verdictsOf(t, r, duties); len(list) != 2 || list[0].Late != minute || list[1].Overdue != (want != nil) {
 				t.Errorf("%+v", list)
 			}
-			wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XB"), "late/own-log:1")
+			wantText(t, findingsOf(conductIn(t, r, audit.Selection{}), "XB"), "late/own-log:1")
 		})
 	}
 }
@@ -253,8 +253,8 @@ func TestReleasedDossierWithAnOwnProgramIsOutdated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, opt := filepath.Dir(filepath.Dir(packed.Dirs[0])), judge.Options{OwnProgram: []hotline.Party{"XB"}}
-	if sum, err := dossier.Check(t.Context(), dir, opt); err != nil || !sum.OutdatedVerdicts || sum.Exit != judge.ExitTerms {
+	dir, opt := filepath.Dir(filepath.Dir(packed.Dirs[0])), audit.Options{OwnProgram: []hotline.Party{"XB"}}
+	if sum, err := dossier.Check(t.Context(), dir, opt); err != nil || !sum.OutdatedVerdicts || sum.Exit != audit.ExitTerms {
 		t.Fatalf("%+v, %v", sum, err)
 	}
 	forged := strings.Replace(string(mustRead(t, dir, export.FileVerdicts)), `"in-time"`, `"late"`, 1)

@@ -16,9 +16,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/internal/spill"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
@@ -29,7 +29,7 @@ var update = flags.Bool("update", false, "write the golden page anew")
 
 // pageOf returns the English page of a report, and checks the promises of every page: in a long
 // run in every language, and otherwise in English and Arabic.
-func pageOf(t testing.TB, r *judge.Report) string {
+func pageOf(t testing.TB, r *audit.Report) string {
 	t.Helper()
 	pages, languages := map[codebook.Language]string{}, []codebook.Language{codebook.English, codebook.Arabic}
 	if long.Asked() {
@@ -302,32 +302,32 @@ func longestText(s string) (n int) {
 }
 
 // hostileReport returns a report with the same text in every field that a party could fill.
-func hostileReport(t *testing.T, bad string) *judge.Report {
+func hostileReport(t *testing.T, bad string) *audit.Report {
 	t.Helper()
 	dir := t.TempDir()
 	p := hotline.Party(bad)
-	r := judge.Streams{Dir: dir}
-	logs := []judge.Log{{Dir: "/x/" + bad, Kind: export.Kind(bad), Party: p, With: p, Root: bad, First: 1,
-		Last: 2, Witnesses: []judge.Witness{{Party: p}}}}
-	observations := []judge.Observation{{Class: judge.Terms, Code: judge.Code(bad), Section: bad, Party: p, Status: bad, Text: bad}}
+	r := audit.Streams{Dir: dir}
+	logs := []audit.Log{{Dir: "/x/" + bad, Kind: export.Kind(bad), Party: p, With: p, Root: bad, First: 1,
+		Last: 2, Witnesses: []audit.Witness{{Party: p}}}}
+	observations := []audit.Observation{{Class: audit.Terms, Code: audit.Code(bad), Section: bad, Party: p, Status: bad, Text: bad}}
 	at := hotlinetest.Epoch
-	r.Events = []spill.Source[judge.Event]{spoolOf(t, dir, "e",
-		judge.Event{Time: at, Party: p, Type: "sent", Kind: bad, Case: bad, Status: bad, Statement: bad, Text: bad},
-		judge.Event{Time: at + 1, Party: p, Type: "overdue", Kind: bad, Case: bad, Status: "EXERCISE", Text: bad})}
-	r.Statements = []spill.Source[judge.Statement]{spoolOf(t, dir, "s",
-		judge.Statement{ID: bad, Kind: bad, Status: bad, Precedence: bad, Case: bad, From: p, To: p + "2",
+	r.Events = []spill.Source[audit.Event]{spoolOf(t, dir, "e",
+		audit.Event{Time: at, Party: p, Type: "sent", Kind: bad, Case: bad, Status: bad, Statement: bad, Text: bad},
+		audit.Event{Time: at + 1, Party: p, Type: "overdue", Kind: bad, Case: bad, Status: "EXERCISE", Text: bad})}
+	r.Statements = []spill.Source[audit.Statement]{spoolOf(t, dir, "s",
+		audit.Statement{ID: bad, Kind: bad, Status: bad, Precedence: bad, Case: bad, From: p, To: p + "2",
 			Tendered: at, Received: at + 5, Rejected: hotline.Code(bad)})}
-	r.Rungs = []spill.Source[judge.Rung]{spoolOf(t, dir, "r",
-		judge.Rung{Time: at, Party: p, Duty: bad, Subject: bad, Peer: p, Case: bad, Status: bad, Office: bad, Whom: bad, Page: bad})}
-	r.Tests = []spill.Source[judge.LineTest]{spoolOf(t, dir, "t", judge.LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
-	verdicts := spill.NewSorter(dir, "v", judge.CompareVerdicts)
+	r.Rungs = []spill.Source[audit.Rung]{spoolOf(t, dir, "r",
+		audit.Rung{Time: at, Party: p, Duty: bad, Subject: bad, Peer: p, Case: bad, Status: bad, Office: bad, Whom: bad, Page: bad})}
+	r.Tests = []spill.Source[audit.LineTest]{spoolOf(t, dir, "t", audit.LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
+	verdicts := spill.NewSorter(dir, "v", audit.CompareVerdicts)
 	r.Verdicts = verdicts
-	if err := verdicts.Add(&judge.Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: judge.Outcome(bad),
-		Overdue: true, Reason: hotline.Code(bad), Awaited: &judge.Awaited{Party: p, Outcome: judge.Outcome(bad), Differs: true}}); err != nil {
+	if err := verdicts.Add(&audit.Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: audit.Outcome(bad),
+		Overdue: true, Reason: hotline.Code(bad), Awaited: &audit.Awaited{Party: p, Outcome: audit.Outcome(bad), Differs: true}}); err != nil {
 		t.Fatal(err)
 	}
-	report := (*judge.Report)(judge.NewReport(r))
-	report.Convention, report.NotJudged, report.Views = bad, []string{bad}, []judge.View{{Party: p, Text: bad}}
+	report := (*audit.Report)(audit.NewReport(r))
+	report.Convention, report.NotJudged, report.Views = bad, []string{bad}, []audit.View{{Party: p, Text: bad}}
 	report.Logs, report.Observations = logs, observations
 	return report
 }
@@ -352,32 +352,32 @@ func TestPageIsBounded(t *testing.T) {
 	skipUnlessLong(t)
 	dir := t.TempDir()
 	at := hotlinetest.Epoch
-	var events []judge.Event
-	var tests []judge.LineTest
-	var rungs []judge.Rung
+	var events []audit.Event
+	var tests []audit.LineTest
+	var rungs []audit.Rung
 	for i := range 3 * render.MaxPageCases {
 		for k := range 5 {
-			events = append(events, judge.Event{Time: at + hotline.Time(i), Party: "XA", Type: "sent",
+			events = append(events, audit.Event{Time: at + hotline.Time(i), Party: "XA", Type: "sent",
 				Kind: "alert", Case: fmt.Sprintf("XA/%d", i), Status: "ACTUAL", Entry: uint64(k)})
 		}
 	}
 	overdue := events[len(events)-1].Case // the newest, which would otherwise be left out
-	var statements []judge.Statement
+	var statements []audit.Statement
 	for i := range 2 * render.MaxCaseRows {
-		events = append(events, judge.Event{Time: at + hotline.Time(1000+i), Party: hotline.Party(fmt.Sprintf("X%d", i%20)),
+		events = append(events, audit.Event{Time: at + hotline.Time(1000+i), Party: hotline.Party(fmt.Sprintf("X%d", i%20)),
 			Type: "overdue", Kind: "alert", Case: overdue, Status: "ACTUAL"})
-		statements = append(statements, judge.Statement{ID: fmt.Sprint(i), Kind: "text", From: "XA",
+		statements = append(statements, audit.Statement{ID: fmt.Sprint(i), Kind: "text", From: "XA",
 			To: hotline.Party(fmt.Sprintf("X%d", i%20)), Case: overdue, Status: "ACTUAL", Tendered: at})
 	}
 	for i := range render.MaxPageGroups + 3 {
-		tests = append(tests, judge.LineTest{From: "XA", To: hotline.Party(fmt.Sprintf("Y%d", i)), Status: "TEST", Sent: at, Missed: true})
+		tests = append(tests, audit.LineTest{From: "XA", To: hotline.Party(fmt.Sprintf("Y%d", i)), Status: "TEST", Sent: at, Missed: true})
 	}
 	for range 2 * render.MaxPageRungs {
-		rungs = append(rungs, judge.Rung{Time: at, Party: "XA", Duty: "alert", Status: "ACTUAL"})
+		rungs = append(rungs, audit.Rung{Time: at, Party: "XA", Duty: "alert", Status: "ACTUAL"})
 	}
-	r := (*judge.Report)(judge.NewReport(judge.Streams{Dir: dir, Statements: []spill.Source[judge.Statement]{spoolOf(t, dir, "s", statements...)},
-		Events: []spill.Source[judge.Event]{spoolOf(t, dir, "e", events...)},
-		Tests:  []spill.Source[judge.LineTest]{spoolOf(t, dir, "t", tests...)}, Rungs: []spill.Source[judge.Rung]{spoolOf(t, dir, "r", rungs...)}}))
+	r := (*audit.Report)(audit.NewReport(audit.Streams{Dir: dir, Statements: []spill.Source[audit.Statement]{spoolOf(t, dir, "s", statements...)},
+		Events: []spill.Source[audit.Event]{spoolOf(t, dir, "e", events...)},
+		Tests:  []spill.Source[audit.LineTest]{spoolOf(t, dir, "t", tests...)}, Rungs: []spill.Source[audit.Rung]{spoolOf(t, dir, "r", rungs...)}}))
 	r.MoreProtocol = 7
 	s := pageOf(t, r)
 	for what, want := range map[string]int{"broken rules": 7, "cases": 2 * render.MaxPageCases,
@@ -397,12 +397,12 @@ func TestPageIsBounded(t *testing.T) {
 // every party, and broken rules before lapses.
 func TestPageHidesNoObservationBehindMany(t *testing.T) {
 	t.Parallel()
-	r := (*judge.Report)(judge.NewReport(judge.Streams{Dir: t.TempDir()}))
+	r := (*audit.Report)(audit.NewReport(audit.Streams{Dir: t.TempDir()}))
 	for i := range 2 * render.MaxPageBroken {
-		r.Observations = append(r.Observations, judge.NewObservation(judge.TenderInvalid, "XA", uint64(i), "a wrong tender"))
+		r.Observations = append(r.Observations, audit.NewObservation(audit.TenderInvalid, "XA", uint64(i), "a wrong tender"))
 	}
-	r.Observations = append(r.Observations, judge.NewObservation(judge.TenderInvalid, "XB", 7, "a wrong tender"),
-		judge.NewObservation(judge.Fork, "XC", 8, "two histories"), judge.NewObservation(judge.Fork, "XC", 9, "three histories"))
+	r.Observations = append(r.Observations, audit.NewObservation(audit.TenderInvalid, "XB", 7, "a wrong tender"),
+		audit.NewObservation(audit.Fork, "XC", 8, "two histories"), audit.NewObservation(audit.Fork, "XC", 9, "three histories"))
 	s := pageOf(t, r)
 	for _, want := range []string{"XB", "two histories", fmt.Sprintf("Not shown here: %d.", render.MaxPageBroken+3)} {
 		if !strings.Contains(s, want) {

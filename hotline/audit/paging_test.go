@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -65,7 +65,7 @@ func TestForgedPageIsObserved(t *testing.T) {
 	b := w.at("XB")
 	i := last(t, b.entries, hotline.EntryPage)
 	b.entries[i] = editEntry(t, b.entries[i], func(_ *hotline.Entry, c any) { c.(*hotline.Page).Due++ })
-	if r := audited(t, b.export()); r.ExitCode() != judge.ExitProtocol {
+	if r := audited(t, b.export()); r.ExitCode() != audit.ExitProtocol {
 		t.Errorf("a page for a rung that is none goes unnoticed: %v", observationCodes(r))
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/quick"
 )
@@ -142,7 +142,7 @@ func TestPairExportsOfThreeParties(t *testing.T) {
 		all = append(all, full[code])
 	}
 	whole := audited(t, all...)
-	if whole.ExitCode() != judge.ExitTerms {
+	if whole.ExitCode() != audit.ExitTerms {
 		t.Fatalf("full logs: %+v", whole.Observations)
 	}
 	for code, dir := range full {
@@ -153,7 +153,7 @@ func TestPairExportsOfThreeParties(t *testing.T) {
 			r := audited(t, pairOf(t, dir, with))
 			for _, o := range r.Observations {
 				o.Text = ""
-				if !slices.ContainsFunc(whole.Observations, func(x judge.Observation) bool {
+				if !slices.ContainsFunc(whole.Observations, func(x audit.Observation) bool {
 					return x.Code == o.Code && x.Party == o.Party && x.Entry == o.Entry
 				}) {
 					t.Errorf("pair %s with %s: %+v", code, with, r.Observations)
@@ -177,7 +177,7 @@ func TestPairExportsCrossCheck(t *testing.T) {
 		{a, pairOf(t, b, "XA"), pairOf(t, a, "XC")}} {
 		r := audited(t, dirs...)
 		for _, o := range r.Observations {
-			if o.Class == judge.Protocol {
+			if o.Class == audit.Protocol {
 				t.Errorf("%v: %+v", dirs, o)
 			}
 		}
@@ -203,7 +203,7 @@ func TestHiddenDeadlineOfAPairIsObserved(t *testing.T) {
 			continue
 		}
 		tried++
-		if r := audited(t, hideEntry(t, full, "XB", uint64(i))); r.ExitCode() != judge.ExitProtocol {
+		if r := audited(t, hideEntry(t, full, "XB", uint64(i))); r.ExitCode() != audit.ExitProtocol {
 			t.Errorf("the hidden deadline %+v in entry %d of %d goes unnoticed", due, i, len(a.entries))
 		}
 	}

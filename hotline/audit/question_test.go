@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
@@ -132,7 +132,7 @@ func TestDossierCountsPositions(t *testing.T) {
 			t.Errorf("the count does not say %q:\n%s", part, &text)
 		}
 	}
-	if _, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(t.Context(), out, audit.Options{TempDir: t.TempDir()}); err != nil {
 		t.Error(err)
 	}
 	if counts, unread, err = audited(t, exports...).CountDisclosedQuestions(bodies[:0]); err != nil || len(counts) != 0 || len(unread) != 1 {
@@ -147,7 +147,7 @@ func TestTheOtherVerifierCountsPositions(t *testing.T) {
 	a := newAssembly(t)
 	out, _ := dossierOf(t, *a.question.InCase(), []string{a.at("XB").export()}, a.bodies...)
 	theirs, err := exec.CommandContext(t.Context(), "node", filepath.Join(verifierDir, "verify.mjs"), "question", out, "--json").Output()
-	if exit, ok := err.(*exec.ExitError); err != nil && (!ok || exit.ExitCode() != judge.ExitTerms) {
+	if exit, ok := err.(*exec.ExitError); err != nil && (!ok || exit.ExitCode() != audit.ExitTerms) {
 		t.Fatalf("%v: %s", err, exit.Stderr)
 	}
 	ours, err := os.ReadFile(filepath.Join(out, export.FileQuestions))

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/testnet/long"
@@ -145,7 +145,7 @@ func playAttacks(t *testing.T, dice *rand.Rand) *attackStory {
 }
 
 // notesIn returns the notes of an attack at both ends of a selection. They are zero outside it.
-func (s *attackStory) notesIn(a *notedAttack, in judge.Selection) (before, after attackNotes) {
+func (s *attackStory) notesIn(a *notedAttack, in audit.Selection) (before, after attackNotes) {
 	switch {
 	case in.Case != "" && in.Case != a.first.InCase().Key():
 	case in.From == s.split:
@@ -159,7 +159,7 @@ func (s *attackStory) notesIn(a *notedAttack, in judge.Selection) (before, after
 }
 
 // checkReport compares the conclusion on a selection with the notes.
-func (s *attackStory) checkReport(t *testing.T, r *judge.Report, in judge.Selection, allExports bool) {
+func (s *attackStory) checkReport(t *testing.T, r *audit.Report, in audit.Selection, allExports bool) {
 	view, err := r.Selected(in)
 	if err != nil {
 		t.Fatal(err)
@@ -217,7 +217,7 @@ func countFindings(c *tally.Conduct, codes ...string) (sum uint64) {
 }
 
 // checkReview compares the table of a period with the notes.
-func (s *attackStory) checkReview(t *testing.T, r *judge.Report, in judge.Selection) {
+func (s *attackStory) checkReview(t *testing.T, r *audit.Report, in audit.Selection) {
 	review, err := tally.NewReview(r, nil, in.From, in.Until)
 	if err != nil {
 		t.Fatal(err)
@@ -274,10 +274,10 @@ func TestAuditTellsOfRandomAttacks(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			s := playAttacks(t, rand.New(rand.NewPCG(seed, 0)))
-			periods := []judge.Selection{{From: s.began, Until: s.split}, {From: s.split, Until: s.now}}
-			selections := map[judge.Selection]bool{{}: true, periods[0]: true, periods[1]: true}
+			periods := []audit.Selection{{From: s.began, Until: s.split}, {From: s.split, Until: s.now}}
+			selections := map[audit.Selection]bool{{}: true, periods[0]: true, periods[1]: true}
 			for _, a := range s.attacks {
-				selections[judge.Selection{Case: a.first.InCase().Key()}] = true
+				selections[audit.Selection{Case: a.first.InCase().Key()}] = true
 			}
 			dirs := []string{s.at("XA").export(), s.at("XB").export(), s.at("XC").export()}
 			for _, given := range [][]string{dirs, dirs[1:], dirs[:2], {dirs[0], dirs[2]}} {

@@ -8,13 +8,13 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
 
-func conclusionOf(t *testing.T, r *judge.Report) string {
+func conclusionOf(t *testing.T, r *audit.Report) string {
 	t.Helper()
 	var text strings.Builder
 	if err := render.WriteConclusion(r, &text, codebook.English); err != nil {
@@ -65,7 +65,7 @@ func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 		}
 	}
 	wantText(t, conclusionOf(t, audited(t, caseOf(t, a.export(), alert))), "A log is missing", "No log of XC was given.")
-	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Selected(judge.Selection{Case: alert.InCase().Key()})
+	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Selected(audit.Selection{Case: alert.InCase().Key()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,8 +78,8 @@ func TestReportMentionsObserverAndUnmatchedKey(t *testing.T) {
 	t.Parallel()
 	w := newObserved(t, terms(), []hotline.Party{"XO"}, "XA", "XB", "XO")
 	key, err := tlog.ParseCosigner("witness.example.org+173386f4+BDtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop")
-	r, err2 := judge.Replay(t.Context(), []string{w.at("XA").export(), w.at("XB").export(), w.at("XO").export()},
-		judge.Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
+	r, err2 := audit.Replay(t.Context(), []string{w.at("XA").export(), w.at("XB").export(), w.at("XO").export()},
+		audit.Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
 	if err := errors.Join(err, err2); err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func TestSelectedResultSaysWhatItCovers(t *testing.T) {
 	alert := a.say(a.warn("XB", w.now))
 	b.acknowledge(alert)
 	r := audited(t, a.export(), b.export(), c.export())
-	for s, want := range map[judge.Selection]string{
+	for s, want := range map[audit.Selection]string{
 		{Case: alert.InCase().Key()}: "no broken rule. The entries end at 2026-01-02 00:01:00",
 		{Until: began - oneDay}:      ".\nThe exports show no event in the chosen period.",
 		{From: w.now + oneDay}:       ".\nThe exports show no event in the chosen period.",

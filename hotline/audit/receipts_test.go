@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -34,7 +34,7 @@ func wantNoText(t *testing.T, text string, unwanted ...string) {
 }
 
 // everyText returns the report, a review and the statistics, in each form that has sentences.
-func everyText(t *testing.T, r *judge.Report) []string {
+func everyText(t *testing.T, r *audit.Report) []string {
 	t.Helper()
 	review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
 	stats, err2 := tally.NewStatistics(r)
@@ -53,7 +53,7 @@ func everyText(t *testing.T, r *judge.Report) []string {
 }
 
 // reviewCell returns a cell of a party's requests to stop in the CSV of a review.
-func reviewCell(t *testing.T, r *judge.Report, p hotline.Party, column string) string {
+func reviewCell(t *testing.T, r *audit.Report, p hotline.Party, column string) string {
 	t.Helper()
 	var b bytes.Buffer
 	review, err := tally.NewReview(r, tally.OneArticlePerDuty(), 0, hotline.LastTime)
@@ -79,7 +79,7 @@ func TestWarningWithoutReceiptIsOnlySent(t *testing.T) {
 	w, a, _, _ := newTrio(t, terms())
 	alert := a.submit(a.warn("XB", w.now))
 	before := audited(t, w.exports()...)
-	wantConduct(t, before, judge.ExitClean, "warned:1", "", "")
+	wantConduct(t, before, audit.ExitClean, "warned:1", "", "")
 	for _, text := range everyText(t, before) {
 		wantText(t, text, sentWithNoReceipt("XA", "XB"), inEnglish("audit.note-no-receipt"),
 			inEnglish("audit.kept"))
@@ -95,12 +95,12 @@ func TestWarningWithoutReceiptIsOnlySent(t *testing.T) {
 	w.pass(second)
 	a.send(alert, "XB")
 	after := audited(t, a.export(), w.at("XB").export(), w.at("XC").export())
-	wantConduct(t, after, judge.ExitClean, "warned:1", "", "")
+	wantConduct(t, after, audit.ExitClean, "warned:1", "", "")
 	for _, text := range everyText(t, after) {
 		wantText(t, text, "XA warned XB.")
 		wantNoText(t, text, "no receipt")
 	}
-	for r, want := range map[*judge.Report]string{before: "1 1", after: "1 0"} {
+	for r, want := range map[*audit.Report]string{before: "1 1", after: "1 0"} {
 		got := reviewCell(t, r, "XA", "stop_warned_no_word") + " " +
 			reviewCell(t, r, "XA", "stop_warned_no_word_no_receipt")
 		if got != want {
@@ -156,7 +156,7 @@ func TestNoRemarkSaysWarnedWithoutReceipt(t *testing.T) {
 	assessment := a.submit(a.Assessment(w.now, a.submit(a.Detection(w.now, early)), toB))
 	a.submit(a.Alert(w.now, assessment, toB, early, hotlinetest.Precedence(hotline.Routine)))
 	r := audited(t, a.export(), b.export(), c.export())
-	conduct := conductIn(t, r, judge.Selection{})
+	conduct := conductIn(t, r, audit.Selection{})
 	wantText(t, findingsOf(conduct, "XA"), "slow-warning:1", "less-urgent:1", "warned:1")
 	wantText(t, findingsOf(conduct, "XC"), "automatic-alert", "warned:1")
 	for _, text := range everyText(t, r) {
@@ -199,7 +199,7 @@ func TestWarningsAroundALostLog(t *testing.T) {
 	}
 	lost := a.loseLog(b, c)
 	r := audited(t, lost, a.exportSecond(), b.export(), c.export())
-	wantText(t, findingsOf(conductIn(t, r, judge.Selection{}), "XA"), "warned:3")
+	wantText(t, findingsOf(conductIn(t, r, audit.Selection{}), "XA"), "warned:3")
 	wantText(t, conclusionOf(t, r), "3 (2)   "+inEnglish("audit.stops-sent-no-word"),
 		"XA warned XB. "+inEnglish("audit.count-with-receipt", "count", "1")+" "+
 			sentWithNoReceipt("XA", "XB")+" "+inEnglish("audit.count-no-receipt", "count", "2"),

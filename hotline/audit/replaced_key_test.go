@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -42,10 +42,10 @@ func secondHistory(p *peer, keys *hotlinetest.Party) *peer {
 }
 
 // wantForkOfXC expects a fork of XC, and checks whether the report blames XC alone for it.
-func wantForkOfXC(t *testing.T, r *judge.Report, alone bool) {
+func wantForkOfXC(t *testing.T, r *audit.Report, alone bool) {
 	t.Helper()
-	blamed := slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.KeyNamedIn == 0 })
-	if !slices.Contains(observationCodes(r), "fork@XC") || r.ExitCode() != judge.ExitProtocol || blamed != alone {
+	blamed := slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.KeyNamedIn == 0 })
+	if !slices.Contains(observationCodes(r), "fork@XC") || r.ExitCode() != audit.ExitProtocol || blamed != alone {
 		t.Errorf("exit code %d after %+v", r.ExitCode(), r.Observations)
 	}
 	if headline := headlineOf(t, r); strings.Contains(headline, "XC") != alone {

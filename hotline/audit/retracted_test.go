@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
@@ -151,7 +151,7 @@ func TestRetractedReplyIsNotCountedAsDone(t *testing.T) {
 	for _, notDone := range []uint64{0, 1} {
 		dirs := []string{a.export(), b.export(), c.export()}
 		r := audited(t, dirs...)
-		wantText(t, wantConduct(t, r, judge.ExitClean, "", "answer-retracted:1 retracted:1", ""),
+		wantText(t, wantConduct(t, r, audit.ExitClean, "", "answer-retracted:1 retracted:1", ""),
 			"A final answer or report is still missing.", "See "+q.InCase().String())
 		review, err := tally.NewReview(r, []tally.Article{{Duties: []hotline.Duty{hotline.DutyReply}}}, 0, hotline.LastTime)
 		if err != nil {
@@ -206,7 +206,7 @@ func TestDossierKeepsTheProofThatAnExportIsOld(t *testing.T) {
 		if heading, _, _ = strings.Cut(heading, "</p>"); !strings.Contains(heading, "00:00:01") {
 			t.Errorf("%s: the heading is %s", name, heading)
 		}
-		opt := judge.Options{TempDir: t.TempDir()}
+		opt := audit.Options{TempDir: t.TempDir()}
 		sum.LeftOut = "" // only the maker knows that
 		if checked, err := dossier.Check(t.Context(), out, opt); err != nil || *checked != *sum {
 			t.Fatalf("%s: %+v, %v; want %+v", name, checked, err, sum)
@@ -217,7 +217,7 @@ func TestDossierKeepsTheProofThatAnExportIsOld(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(out, "longer/XB-1.head"), proof, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := judge.Replay(t.Context(), exports, opt); !errors.Is(err, export.ErrUnusable) {
+		if _, err := audit.Replay(t.Context(), exports, opt); !errors.Is(err, export.ErrUnusable) {
 			t.Errorf("%s: with a changed proof: %v", name, err)
 		}
 	}
@@ -253,10 +253,10 @@ func TestApprovedAssistanceIsReportedUntilDelivered(t *testing.T) {
 	_, a, b, c := newTrio(t, terms())
 	q := a.request(hotline.KindAssistanceRequest, "XB")
 	b.respond(hotline.KindAssistanceResponse, q, "XA", hotline.Approved)
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "", "undelivered-assistance:1", ""),
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, "", "undelivered-assistance:1", ""),
 		"no broken rule", "XB approved assistance to XA")
 	b.respond(hotline.KindAssistanceDelivered, q, "XA", 0)
-	wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean, "", "", "")
+	wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean, "", "", "")
 }
 
 // Promise: a missed acknowledgement names the sender, and outside a case the statement. A review
@@ -297,7 +297,7 @@ func TestShortPreservationDrawsARemark(t *testing.T) {
 		if err := r.AddDisclosedBodies(dirs, []string{a.disclosureOf(reply)}); err != nil {
 			t.Fatal(err)
 		}
-		if got := findingsOf(conductIn(t, r, judge.Selection{}), "XB"); got != want {
+		if got := findingsOf(conductIn(t, r, audit.Selection{}), "XB"); got != want {
 			t.Errorf("for %d ms: %q, want %q", span, got, want)
 		}
 	}

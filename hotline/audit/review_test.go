@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
@@ -37,7 +37,7 @@ func reviewStory(t *testing.T) (dirs []string, w *world) {
 		b.acknowledge(alert)
 	}
 	for _, o := range audited(t, a.export()).Observations {
-		if o.Code == judge.AssessOverdue && o.Status == hotline.Actual.String() {
+		if o.Code == audit.AssessOverdue && o.Status == hotline.Actual.String() {
 			a.entries = a.forge(a.entries, a.explain(o.Entry, "staff"))
 		}
 	}
@@ -104,7 +104,7 @@ func TestReviewsInARowCountEachDutyOnce(t *testing.T) {
 	first, last := w.now-24*60*minute, w.now+24*60*minute
 	total, checked := owed(first, last), 0
 	for _, v := range all(t, r.Verdicts()) {
-		if v.Due > first && v.Due < last && v.Role == judge.Owed {
+		if v.Due > first && v.Due < last && v.Role == audit.Owed {
 			checked++
 			if before, after := owed(first, v.Due), owed(v.Due, last); before+after != total || after == 0 {
 				t.Errorf("%s: %d duties before the deadline and %d from there on, %d in all", v.Text, before, after, total)

@@ -7,10 +7,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // setRota puts a ladder with a rota in force, and returns the end of the rota.
@@ -30,14 +29,14 @@ func TestDossierHoldsNoRotaOfAnOutsider(t *testing.T) {
 	q := a.askToStop("XB")
 	c.stops(a)
 	out, sum := dossierOf(t, *q.InCase(), w.exports())
-	if sum.Exports != 2 || sum.LeftOut != "XC-1" || sum.Rotas != "XA" || sum.RotasUntil != human.FormatDay(until) {
+	if sum.Exports != 2 || sum.LeftOut != "XC-1" || sum.Rotas != "XA" || sum.RotasUntil != audit.FormatDay(until) {
 		t.Errorf("%+v", sum)
 	}
 	if manifest := string(mustRead(t, out, export.FileManifest)); strings.Contains(manifest, "XC") {
 		t.Errorf("the dossier has a file of XC:\n%s", manifest)
 	}
-	wantText(t, string(mustRead(t, out, "README.txt")), "rota of XA until "+human.FormatDay(until))
-	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || checked.Reworded != "" {
+	wantText(t, string(mustRead(t, out, "README.txt")), "rota of XA until "+audit.FormatDay(until))
+	if checked, err := dossier.Check(t.Context(), out, audit.Options{}); err != nil || checked.Reworded != "" {
 		t.Errorf("%+v, %v", checked, err)
 	}
 	for dir, want := range map[string]hotline.Time{a.export(): until, a.pair("XB"): until,
@@ -57,10 +56,10 @@ func TestDossierKeepsTheOutsiderThatProvesSomething(t *testing.T) {
 	forged := c.exportOf(append(c.entries, c.entries[len(c.entries)-1]))
 	w.pass(minute)
 	out, sum := dossierOf(t, *q.InCase(), []string{a.export(), b.export(), forged})
-	if sum.Exit != judge.ExitProtocol || sum.LeftOut != "" || sum.Rotas != "XC" {
+	if sum.Exit != audit.ExitProtocol || sum.LeftOut != "" || sum.Rotas != "XC" {
 		t.Errorf("%+v", sum)
 	}
-	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || *checked != *sum {
+	if checked, err := dossier.Check(t.Context(), out, audit.Options{}); err != nil || *checked != *sum {
 		t.Errorf("%+v, %v", checked, err)
 	}
 }
@@ -92,7 +91,7 @@ func TestCheckTakesADossierWithAnOutsider(t *testing.T) {
 	if err := root.WriteFile(export.FileManifest, manifest, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if checked, err := dossier.Check(t.Context(), out, judge.Options{}); err != nil || checked.Exports != 3 {
+	if checked, err := dossier.Check(t.Context(), out, audit.Options{}); err != nil || checked.Exports != 3 {
 		t.Errorf("%+v, %v", checked, err)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -26,10 +26,10 @@ func TestEachSeatIsJudged(t *testing.T) {
 	a.tick()
 	b.tick()
 	r := audited(t, a.export(), b.export())
-	list := verdictsOf(t, r, func(v *judge.Verdict) bool { return v.Duty == "acknowledge" })
+	list := verdictsOf(t, r, func(v *audit.Verdict) bool { return v.Duty == "acknowledge" })
 	wantVerdicts(t, list, "XB: owed acknowledge in-time", "XB: owed acknowledge not-done")
 	for _, v := range list {
-		if late := v.Outcome == judge.NotDone; late != (v.Seat == hotline.Diplomatic) || v.Awaited == nil ||
+		if late := v.Outcome == audit.NotDone; late != (v.Seat == hotline.Diplomatic) || v.Awaited == nil ||
 			v.Awaited.Differs || v.Awaited.Overdue != late {
 			t.Errorf("%+v", v)
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -32,7 +32,7 @@ func TestPartsOfLogsDoNotClearAPartyThatWasWaitedFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantText(t, html.UnescapeString(string(raw)), "a party was not reached", "The longest waited 9 min")
-	one := judge.Selection{Case: inquiry.InCase().Key()}
+	one := audit.Selection{Case: inquiry.InCase().Key()}
 	if got := findingsOf(conductIn(t, audited(t, dirs[1:]...), one), "XC"); got != "end-unconfirmed:1 unexplained-wait:1 no-outcome:1" {
 		t.Errorf("without a third log: %q", got)
 	}
@@ -63,7 +63,7 @@ func TestAnswersToRequestsForAssistanceAreInTheSection(t *testing.T) {
 			last = a.respond(hotline.KindAssistanceResponse, q, "XB", d)
 		}
 		r := audited(t, a.export(), b.export(), c.export())
-		wantConduct(t, r, judge.ExitClean, want, "", "")
+		wantConduct(t, r, audit.ExitClean, want, "", "")
 		wantText(t, pageOf(t, r), ">"+codebook.Open(codebook.English).Word("disposition", answers[0].String())+"<")
 	}
 }
@@ -75,7 +75,7 @@ func TestRetractionDoesNotEraseARefusal(t *testing.T) {
 	q := a.askToStop("XB")
 	b.takeBack(b.replyWith(q, hotline.ResultRefused))
 	b.replyWith(q, hotline.ResultDone)
-	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), judge.ExitClean,
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), audit.ExitClean,
 		"", "end-unconfirmed:1 refusal-retracted:1 retracted:1", ""), "XB declined what was requested by XA, and later retracted")
 }
 
@@ -99,8 +99,8 @@ func TestContinuingTrafficCountsOnceAnInquiry(t *testing.T) {
 		b.tell(h, &hotline.Words{Text: "Done."}, "O1", "R1")
 		a.confirm(q, hotline.TrafficContinues)
 		r := audited(t, a.export(), b.export(), c.export())
-		wantConduct(t, r, judge.ExitClean, "", want, "")
-		if conductIn(t, r, judge.Selection{}).AllClear {
+		wantConduct(t, r, audit.ExitClean, "", want, "")
+		if conductIn(t, r, audit.Selection{}).AllClear {
 			t.Errorf("%s: the all-clear is given against the victim's word", want)
 		}
 	}

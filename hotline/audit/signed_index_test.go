@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -235,7 +235,7 @@ func TestCutExportsOfAnHonestWorldContradictNothing(t *testing.T) {
 			exports = append(exports, p.exportOf(p.entries[:10+random.IntN(len(p.entries)-10)]))
 		}
 		for _, o := range audited(t, exports...).Observations {
-			if o.Class == judge.Protocol && o.Code != judge.DeadlineOmitted && o.Code != judge.DecisionDiffers {
+			if o.Class == audit.Protocol && o.Code != audit.DeadlineOmitted && o.Code != audit.DecisionDiffers {
 				// the end may cut a command in two
 				t.Errorf("observed %+v", o)
 			}

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // huge is more than any machine could read before the test times out. The files are sparse.
@@ -69,7 +69,7 @@ func TestHugeFilesAreRefusedByTheirSize(t *testing.T) {
 	}
 	dir, _ := dossierOf(t, id, dirs, shown)
 	inflate(t, dir, func(name string) {
-		_, err := dossier.Check(t.Context(), dir, judge.Options{})
+		_, err := dossier.Check(t.Context(), dir, audit.Options{})
 		refused(name, err)
 	})
 }
@@ -89,7 +89,7 @@ func TestClaimedSizeBuysNoTime(t *testing.T) {
 	}
 	makeHuge(t, filepath.Join(dir, export.FileCase))
 	_, gathered := export.Gather(t.Context(), []string{dir}, t.TempDir())
-	if _, checked := dossier.Check(t.Context(), written, judge.Options{}); !errors.Is(gathered, export.ErrUnusable) || !errors.Is(checked, export.ErrUnusable) {
+	if _, checked := dossier.Check(t.Context(), written, audit.Options{}); !errors.Is(gathered, export.ErrUnusable) || !errors.Is(checked, export.ErrUnusable) {
 		t.Errorf("%v; %v", gathered, checked)
 	}
 }

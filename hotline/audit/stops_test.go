@@ -8,14 +8,14 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
 
 // stopsOf returns the row of a party in the review of a period.
-func stopsOf(t *testing.T, r *judge.Report, from, until hotline.Time, p hotline.Party) tally.PartyStops {
+func stopsOf(t *testing.T, r *audit.Report, from, until hotline.Time, p hotline.Party) tally.PartyStops {
 	t.Helper()
 	s, err := tally.NewReview(r, nil, from, until)
 	if err != nil {
@@ -60,7 +60,7 @@ func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
 	c.acknowledge(onward)
 	c.replyWith(onward, hotline.ResultDone)
 	b.confirm(onward, hotline.TrafficEnded)
-	inCase, r := judge.Selection{Case: onward.InCase().Key()}, audited(t, w.exports()...)
+	inCase, r := audit.Selection{Case: onward.InCase().Key()}, audited(t, w.exports()...)
 	view, err := r.Selected(inCase)
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
 	if !conductIn(t, r, inCase).AllClear || stopsOf(t, r, began, w.now+1, "XC").Period.Ended != 1 {
 		t.Errorf("the victim's end does not reach the further case:\n%s", conclusionOf(t, r))
 	}
-	if conductIn(t, audited(t, caseOf(t, b.export(), onward), caseOf(t, c.export(), onward)), judge.Selection{}).AllClear {
+	if conductIn(t, audited(t, caseOf(t, b.export(), onward), caseOf(t, c.export(), onward)), audit.Selection{}).AllClear {
 		t.Error("exports that cannot show the victim give the all-clear")
 	}
 }
@@ -112,8 +112,8 @@ func TestWordOutlivesItsRequest(t *testing.T) {
 		b.replyWith(q, hotline.ResultDone)
 		word := a.confirm(q, hotline.TrafficContinues)
 		a.takeBack(q)
-		r, inCase := audited(t, w.exports()...), judge.Selection{Case: q.InCase().Key()}
-		text := wantConduct(t, r, judge.ExitClean, "retracted:1", "continues-withdrawn:1 done-but-continues:1", "")
+		r, inCase := audited(t, w.exports()...), audit.Selection{Case: q.InCase().Key()}
+		text := wantConduct(t, r, audit.ExitClean, "retracted:1", "continues-withdrawn:1 done-but-continues:1", "")
 		if conductIn(t, r, inCase).AllClear || !strings.Contains(text, " 1         0   the asker says: continues") {
 			t.Errorf("the word is forgotten:\n%s", text)
 		}

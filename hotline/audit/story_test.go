@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -78,13 +78,13 @@ func TestLapsesAreTermsObservationsOfTheOwner(t *testing.T) {
 	w := lateStory(t)
 	r := audited(t, w.at("XA").export(), w.at("XB").export())
 	wantFound(t, r, "assess-overdue@XA", "alert-overdue@XA", "acknowledge-overdue@XB", "ratify-overdue@XA")
-	if r.ExitCode() != judge.ExitTerms {
+	if r.ExitCode() != audit.ExitTerms {
 		t.Errorf("exit code %d", r.ExitCode())
 	}
-	lateBy := map[judge.Code]hotline.Time{judge.AssessOverdue: 60 * minute, judge.AlertOverdue: 10 * minute,
-		judge.AcknowledgeOverdue: 15 * minute, judge.RatifyOverdue: 60 * minute}
+	lateBy := map[audit.Code]hotline.Time{audit.AssessOverdue: 60 * minute, audit.AlertOverdue: 10 * minute,
+		audit.AcknowledgeOverdue: 15 * minute, audit.RatifyOverdue: 60 * minute}
 	for _, o := range r.Observations {
-		if o.Class != judge.Terms || o.Done-o.Due != lateBy[o.Code] || !strings.Contains(o.Text, "late") {
+		if o.Class != audit.Terms || o.Done-o.Due != lateBy[o.Code] || !strings.Contains(o.Text, "late") {
 			t.Errorf("%+v is late by %d, want %d", o, o.Done-o.Due, lateBy[o.Code])
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
@@ -28,7 +28,7 @@ func shortStory(t testing.TB, words string) (*world, *hotline.Statement) {
 }
 
 // wantCodes fails unless the observations of class protocol have exactly these codes.
-func wantCodes(t testing.TB, r *judge.Report, want ...string) {
+func wantCodes(t testing.TB, r *audit.Report, want ...string) {
 	t.Helper()
 	got := observationCodes(r)
 	for _, w := range want {
@@ -41,7 +41,7 @@ func wantCodes(t testing.TB, r *judge.Report, want ...string) {
 			t.Errorf("observed %s, which was not expected", g)
 		}
 	}
-	if r.ExitCode() != judge.ExitProtocol {
+	if r.ExitCode() != audit.ExitProtocol {
 		t.Errorf("exit code %d", r.ExitCode())
 	}
 	if t.Failed() {
@@ -92,7 +92,7 @@ func TestForkIsToldBesideManyLapses(t *testing.T) {
 	w := newWorld(t, terms(), "XA", "XB")
 	a := w.at("XA")
 	for range 21 { // in parts, because one entry runs only a few timers
-		for range judge.MaxObservations / 20 {
+		for range audit.MaxObservations / 20 {
 			w.pass(1)
 			a.submit(a.Detection(w.now))
 		}
@@ -106,10 +106,10 @@ func TestForkIsToldBesideManyLapses(t *testing.T) {
 	entries[at] = editEntry(t, entries[at], func(e *hotline.Entry, _ any) { e.Salt[0] ^= 1 })
 	r := audited(t, a.exportOf(entries), w.at("XB").export())
 	lapses := slices.DeleteFunc(observationCodes(r), func(code string) bool { return code != "assess-overdue@XA" })
-	if len(lapses) != judge.MaxObservations || r.MoreTerms != judge.MaxObservations/20 || r.MoreProtocol != 0 {
+	if len(lapses) != audit.MaxObservations || r.MoreTerms != audit.MaxObservations/20 || r.MoreProtocol != 0 {
 		t.Errorf("%d lapses, %d more, %d more of class protocol", len(lapses), r.MoreTerms, r.MoreProtocol)
 	}
-	if !slices.Contains(observationCodes(r), "fork@XA") || r.ExitCode() != judge.ExitProtocol {
+	if !slices.Contains(observationCodes(r), "fork@XA") || r.ExitCode() != audit.ExitProtocol {
 		t.Errorf("no fork among %d observations, exit code %d", len(r.Observations), r.ExitCode())
 	}
 }
@@ -440,11 +440,11 @@ func TestAnchorOfAnotherLogAccusesNobody(t *testing.T) {
 			for _, dirs := range [][]string{{a.exportOf(entries)}, {a.exportOf(entries), b.export()}} {
 				r := audited(t, dirs...)
 				for _, o := range r.Observations {
-					if o.Party != "XA" || o.Code == judge.Fork {
+					if o.Party != "XA" || o.Code == audit.Fork {
 						t.Errorf("%s, stopped %t: observed %+v", name, stopped, o)
 					}
 				}
-				if !slices.ContainsFunc(r.Observations, func(o judge.Observation) bool { return o.Entry == uint64(at) }) {
+				if !slices.ContainsFunc(r.Observations, func(o audit.Observation) bool { return o.Entry == uint64(at) }) {
 					t.Errorf("%s, stopped %t: nothing is observed of it", name, stopped)
 				}
 			}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 const fiveHours = 300 * minute
@@ -41,7 +41,7 @@ func TestWrongClockTakesOneSentence(t *testing.T) {
 	w, request := fastVictimStory(t)
 	dirs := w.exports()
 	r := audited(t, dirs...)
-	if r.ExitCode() != judge.ExitProtocol || len(r.Clocks) != 1 {
+	if r.ExitCode() != audit.ExitProtocol || len(r.Clocks) != 1 {
 		t.Fatalf("exit code %d, clocks %+v", r.ExitCode(), r.Clocks)
 	}
 	dated, _, _ := strings.Cut(inEnglish("audit.lead-clocks", "first", "|"), "|")

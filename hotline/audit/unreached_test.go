@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/testnet/quick"
@@ -39,13 +39,13 @@ func TestTwoLogsAreProvenWithoutEither(t *testing.T) {
 	exports := []string{one.at("XA").export(), two.at("XC").export()}
 	wantCodes(t, audited(t, exports...), "fork@XB")
 	dir := t.TempDir()
-	r, err := judge.Replay(context.Background(), exports, judge.Options{TempDir: t.TempDir(), Proofs: dir})
+	r, err := audit.Replay(context.Background(), exports, audit.Options{TempDir: t.TempDir(), Proofs: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
 	o := r.Observations[0]
-	if p, err := judge.ReadForkProof(filepath.Join(dir, o.Proof), one.at("XA").state.ConventionID()); err != nil ||
+	if p, err := audit.ReadForkProof(filepath.Join(dir, o.Proof), one.at("XA").state.ConventionID()); err != nil ||
 		p.Party != "XB" || p.Older.Size != p.Newer.Size {
 		t.Errorf("the proof is %+v, %v", p, err)
 	}
@@ -243,7 +243,7 @@ func TestLeftOutDetectionIsProvenByTheReceipts(t *testing.T) {
 	if got := observationCodes(r); !slices.Contains(got, "opening-not-in-log@XB") || !slices.Contains(got, "decision-differs@XB") {
 		t.Fatalf("observed %v", got)
 	}
-	o := r.Observations[slices.IndexFunc(r.Observations, func(o judge.Observation) bool { return o.Code == judge.OpeningNotInLog })]
+	o := r.Observations[slices.IndexFunc(r.Observations, func(o audit.Observation) bool { return o.Code == audit.OpeningNotInLog })]
 	if !strings.Contains(o.Text, "acknowledgement") || !strings.Contains(o.Text, "of XA") {
 		t.Errorf("observed %+v", o)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/casefile"
 )
@@ -42,7 +42,7 @@ func TestUnseenVictimIsNotToldAsSilent(t *testing.T) {
 	if strings.Count(text, "cannot show whether the victim") != places || strings.Contains(text, "!!") {
 		t.Errorf("the report is:\n%s", text)
 	}
-	if got := conductIn(t, r, judge.Selection{}); got.AllClear || findingsOf(got, "XC") != "end-unconfirmed:1" {
+	if got := conductIn(t, r, audit.Selection{}); got.AllClear || findingsOf(got, "XC") != "end-unconfirmed:1" {
 		t.Errorf("programs read %+v", got)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -15,7 +15,7 @@ import (
 )
 
 // verdictsOf returns the verdicts that want accepts.
-func verdictsOf(t testing.TB, r *judge.Report, want func(*judge.Verdict) bool) (list []judge.Verdict) {
+func verdictsOf(t testing.TB, r *audit.Report, want func(*audit.Verdict) bool) (list []audit.Verdict) {
 	t.Helper()
 	for v, err := range r.Verdicts() {
 		if err != nil {
@@ -28,7 +28,7 @@ func verdictsOf(t testing.TB, r *judge.Report, want func(*judge.Verdict) bool) (
 	return list
 }
 
-func words(list []judge.Verdict) (words []string) {
+func words(list []audit.Verdict) (words []string) {
 	for i := range list {
 		v := &list[i]
 		words = append(words, fmt.Sprintf("%s: %s %s %s", v.Party, v.Role, v.Duty, v.Outcome))
@@ -37,7 +37,7 @@ func words(list []judge.Verdict) (words []string) {
 	return words
 }
 
-func wantVerdicts(t testing.TB, list []judge.Verdict, want ...string) {
+func wantVerdicts(t testing.TB, list []audit.Verdict, want ...string) {
 	t.Helper()
 	slices.Sort(want)
 	if got := words(list); !slices.Equal(got, want) {
@@ -45,7 +45,7 @@ func wantVerdicts(t testing.TB, list []judge.Verdict, want ...string) {
 	}
 }
 
-func owed(v *judge.Verdict) bool { return v.Role == judge.Owed }
+func owed(v *audit.Verdict) bool { return v.Role == audit.Owed }
 
 // Promise: every duty is reported once, under the party that owed it, with its deadline, its end
 // and the other side's view. A late duty has its signed reason. An open duty is running or not done
@@ -77,27 +77,27 @@ func TestVerdictsOfOneCase(t *testing.T) {
 		"XB: owed acknowledge not-done")
 	for _, v := range list {
 		switch v.Outcome {
-		case judge.DoneLate:
+		case audit.DoneLate:
 			if v.Reason != "staff" || v.ReasonEntry == 0 || v.Late != due-v.Due || v.Ended != due ||
 				v.Said == 0 || v.Statement != d.ID.String() {
 				t.Errorf("%+v", v)
 			}
-		case judge.InTime:
+		case audit.InTime:
 			if v.Entry != a.results[alert.ID].Index || v.Overdue || v.Due != due+60*minute ||
 				v.Status != "ACTUAL" || v.Precedence != "IMMEDIATE" {
 				t.Errorf("%+v", v)
 			}
-		case judge.NotDone, judge.Running:
-			if v.Ended != 0 || v.Entry != 0 || v.Overdue != (v.Outcome == judge.NotDone) || v.Awaited == nil ||
+		case audit.NotDone, audit.Running:
+			if v.Ended != 0 || v.Entry != 0 || v.Overdue != (v.Outcome == audit.NotDone) || v.Awaited == nil ||
 				v.Awaited.Differs || v.Awaited.Overdue != v.Overdue {
 				t.Errorf("%+v: %+v", v, v.Awaited)
 			}
 		}
 	}
-	if lone := verdictsOf(t, r, func(v *judge.Verdict) bool { return v.Role == judge.Provisional }); len(lone) != 0 {
+	if lone := verdictsOf(t, r, func(v *audit.Verdict) bool { return v.Role == audit.Provisional }); len(lone) != 0 {
 		t.Errorf("told twice: %v", words(lone))
 	}
-	alone := verdictsOf(t, audited(t, b.export()), func(v *judge.Verdict) bool { return v.Role == judge.Provisional })
+	alone := verdictsOf(t, audited(t, b.export()), func(v *audit.Verdict) bool { return v.Role == audit.Provisional })
 	wantVerdicts(t, alone, "XA: provisional supplement not-done", "XA: provisional report-final running")
 }
 
@@ -116,10 +116,10 @@ func TestVerdictBesideAnotherView(t *testing.T) {
 	b.tick()
 	b.send(ack, "XA")
 	r := audited(t, a.export(), b.export())
-	list := verdictsOf(t, r, func(v *judge.Verdict) bool { return v.Duty == "acknowledge" })
+	list := verdictsOf(t, r, func(v *audit.Verdict) bool { return v.Duty == "acknowledge" })
 	wantVerdicts(t, list, "XB: owed acknowledge in-time")
 	v := list[0]
-	if v.Awaited == nil || !v.Awaited.Differs || v.Awaited.Party != "XA" || v.Awaited.Outcome != judge.DoneLate ||
+	if v.Awaited == nil || !v.Awaited.Differs || v.Awaited.Party != "XA" || v.Awaited.Outcome != audit.DoneLate ||
 		!v.Awaited.Overdue || v.Code != "" {
 		t.Fatalf("%+v: %+v", v, v.Awaited)
 	}
@@ -127,7 +127,7 @@ func TestVerdictBesideAnotherView(t *testing.T) {
 		t.Errorf("%+v", v.Provable)
 	}
 	var out strings.Builder
-	if err := render.WriteVerdicts(r, &out, render.TextOptions{}, func(v *judge.Verdict) bool { return v.Concerns("XB") }); err != nil {
+	if err := render.WriteVerdicts(r, &out, render.TextOptions{}, func(v *audit.Verdict) bool { return v.Concerns("XB") }); err != nil {
 		t.Fatal(err)
 	}
 	for _, part := range []string{"in time", "XA sees it differently (provisional)", "(signed by XA)",
@@ -178,7 +178,7 @@ func TestWhatIsRetractedLateIsNotToldAsDone(t *testing.T) {
 		!strings.Contains(o.Text, "it was withdrawn by entry") {
 		t.Errorf("%+v", o)
 	}
-	wantVerdicts(t, verdictsOf(t, r, func(v *judge.Verdict) bool {
+	wantVerdicts(t, verdictsOf(t, r, func(v *audit.Verdict) bool {
 		return v.Duty == "supplement" && v.Entry == a.results[retraction.ID].Index
 	}), "XA: owed supplement withdrawn")
 	for _, l := range a.state.Case(hotlinetest.CaseOf(alert)).Late {
@@ -212,7 +212,7 @@ func TestWhoWasNamedAndNeverToldSeesTheAssessmentAnew(t *testing.T) {
 		for with, dir := range map[hotline.Party]string{"": a.export(), "XC": a.pair("XC")} {
 			r := audited(t, dir)
 			wantFound(t, r, lapses...)
-			list := verdictsOf(t, r, func(v *judge.Verdict) bool { return v.Duty == "alert" })
+			list := verdictsOf(t, r, func(v *audit.Verdict) bool { return v.Duty == "alert" })
 			wantVerdicts(t, list, "XA: owed alert withdrawn")
 			if v := list[0]; v.Entry != a.results[again.ID].Index || v.Overdue != (lapses != nil) {
 				t.Errorf("shown to %q: %+v", with, v)
@@ -247,7 +247,7 @@ func TestVerdictsTowardsOneThatObservesNow(t *testing.T) {
 	}
 	// a common entry, so that every export shows the new time
 	a.do(&ledger.Command{Type: ledger.Document, Document: a.SignDirectory(a.Page(2))})
-	towards := func(v *judge.Verdict) bool { return v.Peer == "XC" && v.Role == judge.Owed }
+	towards := func(v *audit.Verdict) bool { return v.Peer == "XC" && v.Role == audit.Owed }
 	for _, dirs := range [][]string{{a.export(), b.export(), c.export()}, {a.export()}, {a.pair("XC")}} {
 		list := verdictsOf(t, audited(t, dirs...), towards)
 		wantVerdicts(t, list, "XA: owed supplement lifted", "XA: owed report-final lifted")
@@ -257,7 +257,7 @@ func TestVerdictsTowardsOneThatObservesNow(t *testing.T) {
 			}
 		}
 	}
-	waited := verdictsOf(t, audited(t, a.export()), func(v *judge.Verdict) bool { return v.Party == "XC" && v.Role == judge.Provisional })
+	waited := verdictsOf(t, audited(t, a.export()), func(v *audit.Verdict) bool { return v.Party == "XC" && v.Role == audit.Provisional })
 	wantVerdicts(t, waited, "XC: provisional acknowledge lifted")
 	if !waited[0].Overdue || waited[0].Said == 0 {
 		t.Errorf("%+v", waited[0])
@@ -279,7 +279,7 @@ func TestVerdictsWithTheirNotification(t *testing.T) {
 	a.send(second, "XB")
 	b.acknowledge(second)
 	r := audited(t, a.export(), b.export())
-	if want := (judge.Widths{Notifications: 2, Unbounded: 1, Median: 9 * minute}); r.Provable != want {
+	if want := (audit.Widths{Notifications: 2, Unbounded: 1, Median: 9 * minute}); r.Provable != want {
 		t.Errorf("%+v, want %+v", r.Provable, want)
 	}
 	n := 0
@@ -305,10 +305,10 @@ func TestVerdictsOfPairExports(t *testing.T) {
 	t.Parallel()
 	w := threePartyStory(t)
 	a := w.at("XA").export()
-	key := func(v *judge.Verdict) string {
+	key := func(v *audit.Verdict) string {
 		return fmt.Sprint(v.Log, v.Class, v.Party, v.Peer, v.Subject, v.Due)
 	}
-	whole := map[string]judge.Outcome{}
+	whole := map[string]audit.Outcome{}
 	for _, v := range verdictsOf(t, audited(t, a), owed) {
 		whole[fmt.Sprint(v.Class, v.Peer, v.Subject)] = v.Outcome
 	}
@@ -316,7 +316,7 @@ func TestVerdictsOfPairExports(t *testing.T) {
 	for _, with := range []hotline.Party{"XB", "XC"} {
 		for _, v := range verdictsOf(t, audited(t, pairOf(t, a, with)), owed) {
 			full, ok := whole[fmt.Sprint(v.Class, v.Peer, v.Subject)]
-			if v.Outcome == judge.Hidden {
+			if v.Outcome == audit.Hidden {
 				hidden++
 			} else if !ok || full != v.Outcome {
 				t.Errorf("with %s: %+v; the full log says %q", with, v, full)
@@ -332,7 +332,7 @@ func TestVerdictsOfPairExports(t *testing.T) {
 			t.Errorf("told twice: %+v", v)
 		}
 		seen[key(&v)] = true
-		if full, ok := whole[fmt.Sprint(v.Class, v.Peer, v.Subject)]; v.Role == judge.Owed && (!ok || v.Outcome != full) {
+		if full, ok := whole[fmt.Sprint(v.Class, v.Peer, v.Subject)]; v.Role == audit.Owed && (!ok || v.Outcome != full) {
 			t.Errorf("%+v; the full log says %q", v, full)
 		}
 	}
@@ -350,7 +350,7 @@ func TestVerdictsAfterADifference(t *testing.T) {
 	list := slices.Clone(a.entries)
 	list[len(list)-1] = list[len(list)-2] // replaces the text by a second copy of the detection
 	r := audited(t, a.exportOf(list))
-	if r.ExitCode() != judge.ExitProtocol {
+	if r.ExitCode() != audit.ExitProtocol {
 		t.Fatal(observationCodes(r))
 	}
 	wantVerdicts(t, verdictsOf(t, r, owed), "XA: owed assess not-judged")

@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/long"
 )
@@ -82,13 +82,13 @@ type seen struct {
 	Error        string              `json:"error"` // of an unusable export
 	Root         string              `json:"root"`
 	Checked      map[string]uint64   `json:"checked"`
-	Observations []judge.Observation `json:"observations"`
+	Observations []audit.Observation `json:"observations"`
 }
 
 // first returns the code of the first observation of class protocol, or "".
-func first(list []judge.Observation) judge.Code {
+func first(list []audit.Observation) audit.Code {
 	for _, o := range list {
-		if o.Class == judge.Protocol {
+		if o.Class == audit.Protocol {
 			return o.Code
 		}
 	}
@@ -96,10 +96,10 @@ func first(list []judge.Observation) judge.Code {
 }
 
 // lapsesOf returns the codes of the lapses, by party and entry.
-func lapsesOf(list []judge.Observation) map[string]judge.Code {
-	m := map[string]judge.Code{}
+func lapsesOf(list []audit.Observation) map[string]audit.Code {
+	m := map[string]audit.Code{}
 	for _, o := range list {
-		if o.Class == judge.Terms {
+		if o.Class == audit.Terms {
 			m[fmt.Sprint(o.Party, " ", o.Entry)] = o.Code
 		}
 	}
@@ -133,7 +133,7 @@ func (v *otherVerifier) judgeWith(t *testing.T, dir string, convention hotline.I
 	if err := errors.Join(v.ask.Encode(request), v.reply.Decode(s)); err != nil {
 		t.Fatalf("the verifier gives no judgement: %v", err)
 	}
-	if s.Exit == judge.ExitUnusable && !strings.HasPrefix(s.Error, "unusable: ") {
+	if s.Exit == audit.ExitUnusable && !strings.HasPrefix(s.Error, "unusable: ") {
 		t.Errorf("the verifier broke down: %s", s.Error)
 	}
 	return s
@@ -144,12 +144,12 @@ func (v *otherVerifier) judgeWith(t *testing.T, dir string, convention hotline.I
 func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 	t.Helper()
 	theirs := other.judge(t, dir, hotline.ID{})
-	r, err := judge.Replay(context.Background(), []string{dir}, judge.Options{TempDir: t.TempDir()})
+	r, err := audit.Replay(context.Background(), []string{dir}, audit.Options{TempDir: t.TempDir()})
 	if err != nil {
 		if !errors.Is(err, export.ErrUnusable) {
 			t.Fatal(err)
 		}
-		if theirs.Exit != judge.ExitUnusable {
+		if theirs.Exit != audit.ExitUnusable {
 			t.Errorf("exit code %d for what cannot be judged: %v", theirs.Exit, err)
 		}
 		return theirs
@@ -158,7 +158,7 @@ func bothJudge(t *testing.T, other *otherVerifier, dir string) *seen {
 	if theirs.Exit != r.ExitCode() {
 		t.Errorf("exit code %d, the auditor %d\n%+v\n%+v", theirs.Exit, r.ExitCode(), theirs.Observations, r.Observations)
 	}
-	if theirs.Exit != judge.ExitUnusable && theirs.Root != r.Logs[0].Root {
+	if theirs.Exit != audit.ExitUnusable && theirs.Root != r.Logs[0].Root {
 		t.Errorf("root %s, the auditor %s", theirs.Root, r.Logs[0].Root)
 	}
 	if got, want := first(theirs.Observations), first(r.Observations); got != want {
@@ -212,10 +212,10 @@ func TestTheOtherVerifierHoldsAnExportToTheConvention(t *testing.T) {
 	w, _ := shortStory(t, "one")
 	a := w.at("XA")
 	dir := a.export()
-	if s := node.judge(t, dir, a.Convention.ID); s.Exit != judge.ExitClean {
+	if s := node.judge(t, dir, a.Convention.ID); s.Exit != audit.ExitClean {
 		t.Errorf("exit code %d: %+v", s.Exit, s.Observations)
 	}
-	if s := node.judge(t, dir, hotline.ID{1}); s.Exit != judge.ExitUnusable {
+	if s := node.judge(t, dir, hotline.ID{1}); s.Exit != audit.ExitUnusable {
 		t.Errorf("exit code %d under another convention", s.Exit)
 	}
 }
@@ -234,7 +234,7 @@ func TestTheOtherVerifierReadsEveryTile(t *testing.T) {
 	for _, name := range []string{"tile/0/000", "tile/1/000.p/1", "tile/entries/000"} {
 		damaged := copyDir(t, dir)
 		flip(t, filepath.Join(damaged, name), 40)
-		if s := bothJudge(t, node, damaged); s.Exit != judge.ExitUnusable {
+		if s := bothJudge(t, node, damaged); s.Exit != audit.ExitUnusable {
 			t.Errorf("%s: exit code %d", name, s.Exit)
 		}
 	}
@@ -330,7 +330,7 @@ func TestTheOtherVerifierRefusesDamagedFiles(t *testing.T) {
 			if err := d.damage(dir); err != nil {
 				t.Fatal(err)
 			}
-			if s := bothJudge(t, node, dir); s.Exit != judge.ExitUnusable {
+			if s := bothJudge(t, node, dir); s.Exit != audit.ExitUnusable {
 				t.Errorf("exit code %d", s.Exit)
 			}
 		})
@@ -361,7 +361,7 @@ func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 	if err := os.WriteFile(name, note, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if s := bothJudge(t, node, full); s.Exit != judge.ExitClean || s.Checked["cosignatures"] != 2 {
+	if s := bothJudge(t, node, full); s.Exit != audit.ExitClean || s.Checked["cosignatures"] != 2 {
 		t.Errorf("exit code %d, %v", s.Exit, s.Checked)
 	}
 	bothJudge(t, node, pairOf(t, full, "XB"))
@@ -378,7 +378,7 @@ func TestTheOtherVerifierJudgesCosignatures(t *testing.T) {
 		if err := os.WriteFile(name, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if s := bothJudge(t, node, full); s.Exit != judge.ExitUnusable {
+		if s := bothJudge(t, node, full); s.Exit != audit.ExitUnusable {
 			t.Errorf("%s: exit code %d", what, s.Exit)
 		}
 	}
@@ -407,21 +407,21 @@ func TestTheOtherVerifierFindsForgeries(t *testing.T) {
 	for _, f := range []struct {
 		name string
 		dir  string
-		code judge.Code
+		code audit.Code
 	}{
-		{"unknown key", a.exportOf(a.forge(a.entries, unknown.Raw, next)), judge.SignatureInvalid},
-		{"bit of a signature", a.exportOf(a.forge(a.entries, bad, next)), judge.SignatureInvalid},
-		{"bytes after an entry", a.exportOf(cut), judge.EntryMalformed},
+		{"unknown key", a.exportOf(a.forge(a.entries, unknown.Raw, next)), audit.SignatureInvalid},
+		{"bit of a signature", a.exportOf(a.forge(a.entries, bad, next)), audit.SignatureInvalid},
+		{"bytes after an entry", a.exportOf(cut), audit.EntryMalformed},
 		{"sequence left out", a.exportOf(a.forge(a.entries, a.Text(w.now, "XB", "2").Raw, hotline.Sequence{To: "XB", N: 3})),
-			judge.DecisionDiffers},
+			audit.DecisionDiffers},
 		{"tender", change(b, hotline.EntryReceived, func(c any) {
 			r := c.(*hotline.Received)
 			r.Tender = lastBit(r.Tender)
-		}), judge.TenderInvalid},
+		}), audit.TenderInvalid},
 		{"receipt", change(a, hotline.EntryReceipted, func(c any) {
 			r := c.(*hotline.Receipted)
 			r.Receipt = lastBit(r.Receipt)
-		}), judge.ReceiptInvalid},
+		}), audit.ReceiptInvalid},
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			if s := bothJudge(t, node, f.dir); first(s.Observations) != f.code {
@@ -464,13 +464,13 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 	c.anchored("XB", c.anchor("XB", "XC"))
 	for _, f := range []struct {
 		name, dir string
-		code      judge.Code
+		code      audit.Code
 		at        uint64
 	}{
-		{"tender", tender, judge.Fork, a.results[st.ID].Index},
-		{"tender, pair export", pairOf(t, tender, "XB"), judge.Fork, a.results[st.ID].Index},
-		{"anchor", c.exportOf(rewrite(c.entries)), judge.Fork, size - 1},
-		{"tender that was not receipted", a.exportOf(entries), judge.ReceiptInvalid, uint64(i)},
+		{"tender", tender, audit.Fork, a.results[st.ID].Index},
+		{"tender, pair export", pairOf(t, tender, "XB"), audit.Fork, a.results[st.ID].Index},
+		{"anchor", c.exportOf(rewrite(c.entries)), audit.Fork, size - 1},
+		{"tender that was not receipted", a.exportOf(entries), audit.ReceiptInvalid, uint64(i)},
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			s := bothJudge(t, node, f.dir)
@@ -483,7 +483,7 @@ func TestTheOtherVerifierFindsForksInOneLog(t *testing.T) {
 			}
 		})
 	}
-	if s := bothJudge(t, node, unsigned); s.Exit != judge.ExitClean { // no signature contradicts this log
+	if s := bothJudge(t, node, unsigned); s.Exit != audit.ExitClean { // no signature contradicts this log
 		t.Errorf("observed %+v", s.Observations)
 	}
 }
@@ -499,7 +499,7 @@ func TestTheOtherVerifierFindsFalseHeads(t *testing.T) {
 		b.submit(b.Detection(w.now))
 		a.deliver(st, "XB")
 		s := bothJudge(t, node, b.export())
-		if o := s.Observations; len(o) != 1 || o[0].Code != judge.HeadNotInLog || o[0].Party != "XA" || o[0].Entry != a.results[st.ID].Index {
+		if o := s.Observations; len(o) != 1 || o[0].Code != audit.HeadNotInLog || o[0].Party != "XA" || o[0].Entry != a.results[st.ID].Index {
 			t.Errorf("%s: observed %+v", what, o)
 		}
 	}
@@ -513,9 +513,9 @@ func TestTheOtherVerifierHoldsClosingsToWhatWasSigned(t *testing.T) {
 		w := newWorld(t, terms(), "XA", "XB")
 		a, b := w.at("XA"), w.at("XB")
 		a.deliver(a.submit(a.Text(w.now, "XB", "words")), "XB")
-		root, want := rootOf(a.entries), judge.Code("")
+		root, want := rootOf(a.entries), audit.Code("")
 		if !signed {
-			root, want = hotline.ID{1}, judge.ClosedOtherwise
+			root, want = hotline.ID{1}, audit.ClosedOtherwise
 		}
 		b.do(closingCommand(a, len(a.entries), root))
 		s := bothJudge(t, node, b.export())
@@ -576,7 +576,7 @@ func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, export.FileCheckpoint), []byte(again), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if s := bothJudge(t, node, dir); s.Exit != judge.ExitUnusable {
+	if s := bothJudge(t, node, dir); s.Exit != audit.ExitUnusable {
 		t.Errorf("exit code %d", s.Exit)
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 )
@@ -129,7 +129,7 @@ func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		p := playAttack(t, random)
 		dirs := []string{p.attacker.export(), p.victim.export()}
-		r, inCase := audited(t, dirs...), judge.Selection{Case: p.opening.InCase().Key()}
+		r, inCase := audited(t, dirs...), audit.Selection{Case: p.opening.InCase().Key()}
 		clearOnRecord := true
 		for _, party := range conductIn(t, r, inCase).Parties {
 			for _, f := range slices.Concat(party.Findings, party.AttackFindings) {
@@ -159,7 +159,7 @@ func TestAuditShowsNoEndThatTheVictimContradicts(t *testing.T) {
 }
 
 // check compares the conclusion of a report with the victim's newest word, and returns it.
-func (p *attackPlay) check(t *testing.T, r *judge.Report, read map[hotline.ID]bool) string {
+func (p *attackPlay) check(t *testing.T, r *audit.Report, read map[hotline.ID]bool) string {
 	t.Helper()
 	book, text, word := codebook.Open(codebook.English), conclusionOf(t, r), p.newestWord()
 	if word.says != hotline.TrafficContinues {
@@ -178,7 +178,7 @@ func (p *attackPlay) check(t *testing.T, r *judge.Report, read map[hotline.ID]bo
 	case showsEnd || !says("audit.attacks-continuing") || !says("audit.note-continues"):
 		t.Errorf("the victim's word is known, and not told:\n%s", text)
 	}
-	if known && p.request != nil && conductIn(t, r, judge.Selection{Case: p.opening.InCase().Key()}).AllClear {
+	if known && p.request != nil && conductIn(t, r, audit.Selection{Case: p.opening.InCase().Key()}).AllClear {
 		t.Errorf("the all-clear is given against the victim's word:\n%s", text)
 	}
 	return text
@@ -200,7 +200,7 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 	}
 	continues, ended := phrase(hotline.TrafficContinues), phrase(hotline.TrafficEnded)
 	allClear := codebook.Open(codebook.English).Text("audit.kept")
-	if c := conductIn(t, audited(t, a.export(), b.export()), judge.Selection{Case: q.InCase().Key()}); c.AllClear {
+	if c := conductIn(t, audited(t, a.export(), b.export()), audit.Selection{Case: q.InCase().Key()}); c.AllClear {
 		t.Error("all_clear is set beside sealed messages of the victim")
 	}
 	for _, c := range []struct {
@@ -220,8 +220,8 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 				t.Errorf("%d bodies: the all-clear in %s is wrong:\n%.3000s", len(c.bodies), name, text)
 			}
 		}
-		if checked, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum ||
-			sum.Exit != judge.ExitClean {
+		if checked, err := dossier.Check(t.Context(), out, audit.Options{TempDir: t.TempDir()}); err != nil || *checked != *sum ||
+			sum.Exit != audit.ExitClean {
 			t.Errorf("%+v, %v", checked, err)
 		}
 	}
@@ -287,7 +287,7 @@ func TestHeadlineBeginsWithTheVictimsWord(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, continues := conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.note-continues")
-	if conductIn(t, r, judge.Selection{}).AllClear || strings.Count(text, continues) != 1 {
+	if conductIn(t, r, audit.Selection{}).AllClear || strings.Count(text, continues) != 1 {
 		t.Errorf("the report is:\n%s", text)
 	}
 }

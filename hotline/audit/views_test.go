@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 )
@@ -62,7 +62,7 @@ func TestTwoViewsOfOneDuty(t *testing.T) {
 				t.Fatalf("%d differences, want %d: %+v", len(r.Views), c.want, r.Views)
 			}
 			for _, o := range r.Observations {
-				if !c.late || o.Code != judge.AcknowledgeOverdue {
+				if !c.late || o.Code != audit.AcknowledgeOverdue {
 					t.Errorf("%+v", o)
 				}
 			}

@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
@@ -148,7 +148,7 @@ func TestDossierWithEarlierCountOpens(t *testing.T) {
 		if err := root.WriteFile(export.FileManifest, manifest, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()})
+		return dossier.Check(t.Context(), out, audit.Options{TempDir: t.TempDir()})
 	}
 	if sum, err := check(); err != nil || sum.Outdated {
 		t.Errorf("today's count: %+v, %v", sum, err)
@@ -188,7 +188,7 @@ func TestUndisclosedPositionsGiveNoResult(t *testing.T) {
 	if err = errors.Join(err, root.WriteFile(export.FileManifest, manifest, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if sum, err := dossier.Check(t.Context(), out, judge.Options{TempDir: t.TempDir()}); err != nil || !sum.Outdated {
+	if sum, err := dossier.Check(t.Context(), out, audit.Options{TempDir: t.TempDir()}); err != nil || !sum.Outdated {
 		t.Errorf("the earlier count: %+v, %v", sum, err)
 	}
 	verifier(t)

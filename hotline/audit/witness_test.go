@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
@@ -159,14 +159,14 @@ func TestForgedCosignedCheckpointIsUnusable(t *testing.T) {
 	flipped := bytes.Clone(good)
 	at := len(flipped) - 100 // in the base64 of the last signature
 	flipped[at] = map[bool]byte{true: 'B', false: 'A'}[flipped[at] == 'A']
-	unusableWith(t, "cosignature", judge.Options{}, addCosigned(t, a.export(), flipped))
-	unusableWith(t, export.FileCosigned, judge.Options{}, addCosigned(t, a.export(), w.at("XB").cosignedBy(size, "XC")))
+	unusableWith(t, "cosignature", audit.Options{}, addCosigned(t, a.export(), flipped))
+	unusableWith(t, export.FileCosigned, audit.Options{}, addCosigned(t, a.export(), w.at("XB").cosignedBy(size, "XC")))
 	forked := slices.Clone(a.entries)
 	a.entries = slices.Clone(forked)
 	a.entries[size-1] = []byte("another entry")
 	other := a.cosignedBy(size, "XB")
 	a.entries = forked
-	unusableWith(t, "two histories", judge.Options{}, addCosigned(t, a.export(), other))
+	unusableWith(t, "two histories", audit.Options{}, addCosigned(t, a.export(), other))
 }
 
 // Promise: a log that was rewritten after another party had recorded its checkpoint is a fork,
@@ -211,7 +211,7 @@ func TestCosignedUnderTheKeyBefore(t *testing.T) {
 	a.Log = a.Key(keys.Ed25519, "of no directory")
 	foreign := a.cosignedBy(len(a.entries), "XC")
 	a.Log = next
-	unusableWith(t, export.FileCosigned, judge.Options{}, addCosigned(t, a.export(), foreign))
+	unusableWith(t, export.FileCosigned, audit.Options{}, addCosigned(t, a.export(), foreign))
 }
 
 // Promise: a witness that changed its keys after cosigning still counts, if both keys come from one
@@ -268,7 +268,7 @@ func TestOutsideWitnessConfirmsOneGeneration(t *testing.T) {
 	first, size := addCosigned(t, a.export(), note), strconv.Itoa(len(a.entries))
 	want := func(sentence codebook.Key, generation, size string, exports ...string) {
 		t.Helper()
-		r, err := judge.Replay(context.Background(), exports, judge.Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
+		r, err := audit.Replay(context.Background(), exports, audit.Options{TempDir: t.TempDir(), Witnesses: []tlog.Cosigner{key}})
 		if err != nil {
 			t.Fatal(err)
 		}

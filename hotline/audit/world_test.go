@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
@@ -325,9 +325,9 @@ func openStore(t testing.TB, dir string) *tlog.Store {
 }
 
 // audited returns the report of an audit, and fails the test after an error.
-func audited(t testing.TB, dirs ...string) *judge.Report {
+func audited(t testing.TB, dirs ...string) *audit.Report {
 	t.Helper()
-	r, err := judge.Replay(context.Background(), dirs, judge.Options{TempDir: t.TempDir()})
+	r, err := audit.Replay(context.Background(), dirs, audit.Options{TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -341,7 +341,7 @@ func audited(t testing.TB, dirs ...string) *judge.Report {
 
 // observationCodes returns the observations as code@party, or code@party|other if they name two
 // possible parties.
-func observationCodes(r *judge.Report) []string {
+func observationCodes(r *audit.Report) []string {
 	list := []string{}
 	for _, o := range r.Observations {
 		list = append(list, fmt.Sprintf("%s@%s", o.Code, render.FormatEitherParty(o.Party, o.Other, "|")))
@@ -349,7 +349,7 @@ func observationCodes(r *judge.Report) []string {
 	return list
 }
 
-func wantFound(t testing.TB, r *judge.Report, want ...string) {
+func wantFound(t testing.TB, r *audit.Report, want ...string) {
 	t.Helper()
 	got := observationCodes(r)
 	slices.Sort(got)

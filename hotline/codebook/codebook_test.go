@@ -64,8 +64,8 @@ func coded(t *testing.T) map[Key]string {
 	}{
 		{"../errors.go", "Code", "refusal"}, {"../desk/replies.go", "Stage", Stages}, {"../desk/replies.go", "Direction", Directions},
 		{"../desk/replies.go", "EventType", Events}, {"../desk/replies.go", "LinkState", Links},
-		{"../audit/judge/observation.go", "Code", "observation"}, {"../audit/judge/observation.go", "Class", "class"},
-		{"../audit/judge/verdict.go", "Outcome", "outcome"}, {"../audit/judge/caveat.go", "CaveatKind", "limit"},
+		{"../audit/observation.go", "Code", "observation"}, {"../audit/observation.go", "Class", "class"},
+		{"../audit/verdict.go", "Outcome", "outcome"}, {"../audit/caveat.go", "CaveatKind", "limit"},
 	} {
 		add(c.file, c.group, constants(t, c.file, c.name)...)
 	}

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -110,7 +110,7 @@ func checkReportOnWitness(t *testing.T, verifierKey string, exports ...string) {
 		t.Fatal(err)
 	}
 	for _, given := range [][]tlog.Cosigner{nil, {key, key}} {
-		r, err := judge.Replay(t.Context(), exports, judge.Options{TempDir: t.TempDir(), Witnesses: given})
+		r, err := audit.Replay(t.Context(), exports, audit.Options{TempDir: t.TempDir(), Witnesses: given})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +119,7 @@ func checkReportOnWitness(t *testing.T, verifierKey string, exports ...string) {
 			render.WriteConclusion(r, &conclusion, codebook.English), r.Close()); err != nil {
 			t.Fatal(err)
 		}
-		if r.ExitCode() != judge.ExitClean || strings.Count(page.String(), "witness.example") != len(given) ||
+		if r.ExitCode() != audit.ExitClean || strings.Count(page.String(), "witness.example") != len(given) ||
 			strings.Count(text.String(), "witness.example") != len(given) ||
 			strings.Count(conclusion.String(), "witness.example") != len(given) ||
 			strings.Contains(text.String(), "cosignature by an unknown key") != (given == nil) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/testnet/network"
 )
 
@@ -36,7 +36,7 @@ func (b *runner) exportForAudit(ctx context.Context, receiver *network.Party) er
 func (b *runner) measureAudit(ctx context.Context) error {
 	b.logf("audit of the receiver's log")
 	dir, size, signatures := b.exported.dir, b.exported.entries, b.exported.signatures
-	defer judge.TuneMemory()()
+	defer audit.TuneMemory()()
 	var rates, lines, memory []float64
 	for range b.opt.Repeats {
 		debug.FreeOSMemory()
@@ -44,12 +44,12 @@ func (b *runner) measureAudit(ctx context.Context) error {
 			return err
 		}
 		began := time.Now()
-		r, err := judge.Replay(ctx, []string{dir}, judge.Options{TempDir: b.opt.Dir})
+		r, err := audit.Replay(ctx, []string{dir}, audit.Options{TempDir: b.opt.Dir})
 		if err != nil {
 			return err
 		}
 		took := time.Since(began)
-		if code := r.ExitCode(); code != judge.ExitClean {
+		if code := r.ExitCode(); code != audit.ExitClean {
 			err = fmt.Errorf("the auditor observes %v", r.Observations)
 		}
 		r.Close()

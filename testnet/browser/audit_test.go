@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/testnet/browser"
 )
 
@@ -112,7 +112,7 @@ func (b *auditBed) agree(kind, id, own string, names ...string) (exit int, print
 	if got := eval[string](b.page, `$("result").dataset.exit + " " + $("printed").textContent`); got != fmt.Sprint(exit, " ", printed) {
 		b.t.Errorf("%v: the page says\n%s\nand the program\n%d %s", names, got, exit, printed)
 	}
-	if exit == judge.ExitUnusable {
+	if exit == audit.ExitUnusable {
 		b.gone("#report")
 	} else if got := eval[string](b.page, `window.saved.text()`); got != string(b.read("the report below")) {
 		b.t.Errorf("%v: the page has another report than the program", names)
@@ -152,13 +152,13 @@ func TestAuditPageAgreesWithTheProgram(t *testing.T) {
 		exit                 int
 		says, verdict        string
 	}{
-		{"dossier", "forged", sum.Convention, "", judge.ExitUnusable, "verdicts.json", "refused"},
-		{"dossier", "good", strings.Repeat("ab", 32), "", judge.ExitUnusable, "which was demanded", "foreign"},
-		{"dossier", "released.tar.gz", sum.Convention, "XB", judge.ExitTerms, "OUTDATED", "reworded"},
-		{"dossier", "reworded", sum.Convention, "", judge.ExitTerms, "NOT VERIFIED", "reworded"},
-		{"dossier", "good", "", "", judge.ExitTerms, "NOT PROVEN", "unproven"},
-		{"exports", "XA.zip XB.zip", sum.Convention, "", judge.ExitTerms, "", "genuine"},
-		{"dossier", "good", sum.Convention, "", judge.ExitTerms, "is whole", "genuine"},
+		{"dossier", "forged", sum.Convention, "", audit.ExitUnusable, "verdicts.json", "refused"},
+		{"dossier", "good", strings.Repeat("ab", 32), "", audit.ExitUnusable, "which was demanded", "foreign"},
+		{"dossier", "released.tar.gz", sum.Convention, "XB", audit.ExitTerms, "OUTDATED", "reworded"},
+		{"dossier", "reworded", sum.Convention, "", audit.ExitTerms, "NOT VERIFIED", "reworded"},
+		{"dossier", "good", "", "", audit.ExitTerms, "NOT PROVEN", "unproven"},
+		{"exports", "XA.zip XB.zip", sum.Convention, "", audit.ExitTerms, "", "genuine"},
+		{"dossier", "good", sum.Convention, "", audit.ExitTerms, "is whole", "genuine"},
 	} {
 		if exit, printed := b.agree(c.kind, c.id, c.own, strings.Fields(c.names)...); exit != c.exit || !strings.Contains(printed, c.says) {
 			t.Errorf("%s: exit code %d, %s", c.names, exit, printed)

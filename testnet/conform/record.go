@@ -11,8 +11,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/testnet/light"
@@ -124,14 +124,14 @@ func (s *session) export(ctx context.Context) error {
 // audit leaves out lapses, since nobody is asked to answer most statements, and the tester's own
 // breaches.
 func (s *session) audit(ctx context.Context, dir string) error {
-	report, err := judge.Replay(ctx, []string{dir},
-		judge.Options{Convention: s.documents.Convention().ID, OwnProgram: []hotline.Party{s.peer}, TempDir: s.Dir})
+	report, err := audit.Replay(ctx, []string{dir},
+		audit.Options{Convention: s.documents.Convention().ID, OwnProgram: []hotline.Party{s.peer}, TempDir: s.Dir})
 	if err != nil {
 		return err
 	}
 	defer report.Close()
 	for _, o := range report.Observations {
-		if o.Class == judge.Protocol && o.Party == s.peer {
+		if o.Class == audit.Protocol && o.Party == s.peer {
 			return fmt.Errorf("%s in entry %d: %s", o.Code, o.Entry, o.Text)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
@@ -28,12 +28,12 @@ type Departure struct {
 	// Proof names the signatures that prove the protocol violation.
 	Proof string
 	// Others lists the audit codes expected from the exports of XA and XC alone; it may be empty.
-	Others []judge.Code
+	Others []audit.Code
 	// Shown lists the codes that the audit must report when it is given the exports of all three
 	// parties, including the one that XB chooses to show.
-	Shown []judge.Code
+	Shown []audit.Code
 	// ownProgram replaces Shown, where it differs, in an audit with --own-program XB.
-	ownProgram []judge.Code
+	ownProgram []audit.Code
 }
 
 // All lists all simulated protocol violations. The environment variable violationEnv selects
@@ -41,37 +41,37 @@ type Departure struct {
 var All = []Departure{
 	{Name: "rewrite", Did: "dates an old entry of its log anew and makes the whole tree again before it shows its log",
 		Proof: "XB's log key, under the receipts and tenders in the other logs: each is for the tree as it was",
-		Shown: []judge.Code{judge.Fork}},
+		Shown: []audit.Code{audit.Fork}},
 	{Name: "two-logs", Did: "keeps two logs that differ in one entry, one for XA and one for XC",
 		Proof:  "XB's log key, twice over one size: under the tender in XA's log and under that in XC's",
-		Others: []judge.Code{judge.Fork}, Shown: []judge.Code{judge.Fork}},
+		Others: []audit.Code{audit.Fork}, Shown: []audit.Code{audit.Fork}},
 	{Name: "backdate", Did: "logs an alert with a time an hour before it was sent",
 		Proof:  "XB's log key: the alert's tender has an earlier time than receipts and tenders for earlier entries",
-		Others: []judge.Code{judge.TimeContradiction}, Shown: []judge.Code{judge.DecisionDiffers},
-		ownProgram: []judge.Code{judge.TimeContradiction}},
+		Others: []audit.Code{audit.TimeContradiction}, Shown: []audit.Code{audit.DecisionDiffers},
+		ownProgram: []audit.Code{audit.TimeContradiction}},
 	{Name: "unlogged", Did: "receipts a statement of XA and leaves it out of its log",
 		Proof: "XB's log key, under the receipt in XA's log",
-		Shown: []judge.Code{judge.ReceiptNotInLog, judge.Fork}},
+		Shown: []audit.Code{audit.ReceiptNotInLog, audit.Fork}},
 	{Name: "silent", Did: "leaves out that its duty to acknowledge was overdue, and every rung behind that",
 		Proof: "XB's log key, under its own checkpoint: the convention's terms make the entries, and they are not there",
-		Shown: []judge.Code{judge.DeadlineOmitted}, ownProgram: []judge.Code{judge.AcknowledgeOverdue}},
+		Shown: []audit.Code{audit.DeadlineOmitted}, ownProgram: []audit.Code{audit.AcknowledgeOverdue}},
 	{Name: "undetected", Did: "leaves its detection out of its log, and answers XA's inquiry about the case",
 		Proof: "XB's log key, under the receipt in XA's log for an inquiry in a case that XB's log never opens",
-		Shown: []judge.Code{judge.OpeningNotInLog, judge.DecisionDiffers}, ownProgram: []judge.Code{judge.OpeningNotInLog}},
+		Shown: []audit.Code{audit.OpeningNotInLog, audit.DecisionDiffers}, ownProgram: []audit.Code{audit.OpeningNotInLog}},
 	{Name: "forge", Did: "presents an acknowledgement in the name of XB-L1, who never signed it",
 		Proof:      "XB's log key, under its own checkpoint, beside XB-L1's key in its directory, under which the signature does not verify",
-		Shown:      []judge.Code{judge.SignatureInvalid},
-		ownProgram: []judge.Code{judge.SignatureInvalid, judge.AcknowledgeOverdue}},
+		Shown:      []audit.Code{audit.SignatureInvalid},
+		ownProgram: []audit.Code{audit.SignatureInvalid, audit.AcknowledgeOverdue}},
 	{Name: "revoked", Did: "sends a statement that XB-L2 signed with a key that its own directory has revoked",
 		Proof:  "XB's log key, under the tender in XA's log, and XB's root key, under the directory that the tendered entry names",
-		Others: []judge.Code{judge.KeyNotInForce}, Shown: []judge.Code{judge.KeyNotInForce, judge.DecisionDiffers},
-		ownProgram: []judge.Code{judge.KeyNotInForce}},
+		Others: []audit.Code{audit.KeyNotInForce}, Shown: []audit.Code{audit.KeyNotInForce, audit.DecisionDiffers},
+		ownProgram: []audit.Code{audit.KeyNotInForce}},
 	{Name: "carrier", Did: "claims to XA that its log holds the record of an envelope that it passed on to XC",
 		Proof:  "XB's log key: the tender of the claim in XA's log, and the receipt in XC's log for the entry at that index",
-		Others: []judge.Code{judge.Fork}, Shown: []judge.Code{judge.TenderNotInLog, judge.Fork}},
+		Others: []audit.Code{audit.Fork}, Shown: []audit.Code{audit.TenderNotInLog, audit.Fork}},
 	{Name: "denied", By: "XD", Did: "keeps no log, and shows an archive without the acknowledgement that XD-L1 signed",
 		Proof:  "the signature of XD-L1 in XA's log, and XD's root key, under the directory with the key of XD-L1",
-		Others: []judge.Code{judge.NotInArchive}, Shown: []judge.Code{judge.NotInArchive}},
+		Others: []audit.Code{audit.NotInArchive}, Shown: []audit.Code{audit.NotInArchive}},
 }
 
 // Control is the same scenario with the same program, but no violation.
@@ -211,28 +211,28 @@ func (d *Departure) auditExports(ctx context.Context, w *network.Network, logf f
 // expected ones.
 func (d *Departure) auditAndExpectCodes(ctx context.Context, w *network.Network, logf func(string, ...any),
 	label string,
-	dirs []string, want []judge.Code, ownProgram ...hotline.Party) error {
+	dirs []string, want []audit.Code, ownProgram ...hotline.Party) error {
 	archive, err := d.loglessArchiveForAudit(w)
 	if err != nil {
 		return err
 	}
 	convention, proofs := w.Documents.Convention().ID, filepath.Join(w.Dir, "proofs")
-	found, err := judge.Replay(ctx, dirs, judge.Options{Convention: convention, TempDir: w.Dir, Proofs: proofs,
+	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: convention, TempDir: w.Dir, Proofs: proofs,
 		Archives: map[hotline.Party][]string{w.Offline.Code: {archive}}, OwnProgram: ownProgram})
 	if err != nil {
 		return fmt.Errorf("%s: audit: %w", label, err)
 	}
 	defer found.Close()
 	var errs []error
-	var codes []judge.Code
+	var codes []audit.Code
 	for _, o := range found.Observations {
-		if o.Class != judge.Protocol && (o.Party != d.Party() || !slices.Contains(want, o.Code)) {
+		if o.Class != audit.Protocol && (o.Party != d.Party() || !slices.Contains(want, o.Code)) {
 			continue
 		}
 		codes = append(codes, o.Code)
 		logf("%s: %s in entry %d of %s: %s", label, o.Code, o.Entry, o.Party, o.Text)
-		if o.Code == judge.Fork {
-			p, err := judge.ReadForkProof(filepath.Join(proofs, o.Proof), convention)
+		if o.Code == audit.Fork {
+			p, err := audit.ReadForkProof(filepath.Join(proofs, o.Proof), convention)
 			if err != nil || p.Party != o.Party {
 				errs = append(errs, fmt.Errorf("%s: the proof of %s to anybody else: %+v, %w", label, o.Code, p, err))
 				continue

@@ -11,8 +11,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/testnet/invariants"
 )
@@ -124,14 +124,14 @@ func ExportLog(ctx context.Context, n *Node, dir string) ([][]byte, error) {
 // AuditExports audits exports. A broken rule or proof is an error; a lapse is not, since officers
 // may stay silent.
 func (w *Network) AuditExports(ctx context.Context, dirs []string) error {
-	found, err := judge.Replay(ctx, dirs, judge.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
+	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
 	}
 	defer found.Close()
 	var broken []error
 	for _, o := range found.Observations {
-		if o.Class == judge.Protocol {
+		if o.Class == audit.Protocol {
 			broken = append(broken, fmt.Errorf("the auditor observes %s in entry %d of %s: %s", o.Code,
 				o.Entry, o.Party, o.Text))
 		}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/world"
@@ -102,7 +102,7 @@ type handIn struct {
 	*night
 	what     string
 	findings map[hotline.Party][]tally.Finding
-	report   *judge.Report
+	report   *audit.Report
 	breaches []breach
 }
 
@@ -147,7 +147,7 @@ func (c *auditIsFair) judge(n *night) (list []breach) {
 }
 
 func (h *handIn) audit(dirs []string) (err error) {
-	if h.report, err = judge.Replay(context.Background(), dirs, judge.Options{TempDir: h.Dir}); err != nil {
+	if h.report, err = audit.Replay(context.Background(), dirs, audit.Options{TempDir: h.Dir}); err != nil {
 		return err
 	}
 	defer h.report.Close()
@@ -188,7 +188,7 @@ func (n *night) received(p *world.Party, visit func(by *world.Party, st *hotline
 func (h *handIn) checkLapses(p *world.Party, whole bool) {
 	lapses, observed := h.lapsesOf(p), map[uint64]bool{}
 	for _, o := range h.report.Observations {
-		if o.Party != p.Code || h.wrongClock != nil && (o.Code == judge.TimeContradiction || o.Code == judge.BackDated) {
+		if o.Party != p.Code || h.wrongClock != nil && (o.Code == audit.TimeContradiction || o.Code == audit.BackDated) {
 			continue
 		}
 		entry := o.Entry
@@ -199,7 +199,7 @@ func (h *handIn) checkLapses(p *world.Party, whole bool) {
 				}
 			}
 		}
-		if o.Class != judge.Terms || lapses[entry] == nil || observed[entry] {
+		if o.Class != audit.Terms || lapses[entry] == nil || observed[entry] {
 			h.fail("nobody is blamed falsely, or twice", p, "%s in entry %d: %s", o.Code, o.Entry, o.Text)
 		}
 		observed[entry] = true
@@ -208,7 +208,7 @@ func (h *handIn) checkLapses(p *world.Party, whole bool) {
 		admits := []hotline.Kind{hotline.KindEscalation, hotline.KindAutomaticAlert, hotline.KindExplanation}
 		// The evading party's own log is needed for what only it has received.
 		if slices.Contains(admits, st.Header.Kind) && by != h.evader() &&
-			(!observed[st.Header.Cause-1] || h.wrongClock == nil && h.report.ExitCode() != judge.ExitTerms) {
+			(!observed[st.Header.Cause-1] || h.wrongClock == nil && h.report.ExitCode() != audit.ExitTerms) {
 			h.fail("a signed lapse is reported", p, "%s holds %s", by.Code, describe(st))
 		}
 	})

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/testnet/network"
 )
@@ -190,8 +190,8 @@ func (s *scenario) acknowledgeLate(ctx context.Context) error {
 
 // lapse is a missed deadline that the auditor is expected to find in the demonstration.
 type lapse struct {
-	class judge.Class
-	code  judge.Code
+	class audit.Class
+	code  audit.Code
 	party hotline.Party
 }
 
@@ -204,7 +204,7 @@ func (s *scenario) auditLogs(ctx context.Context) error {
 	for _, p := range s.report.Parties {
 		sizes = append(sizes, fmt.Sprintf("%s %d entries", p.Party, p.Size))
 	}
-	want := []lapse{{judge.Terms, judge.AlertOverdue, s.xa.Code}, {judge.Terms, judge.AcknowledgeOverdue, s.xb.Code}}
+	want := []lapse{{audit.Terms, audit.AlertOverdue, s.xa.Code}, {audit.Terms, audit.AcknowledgeOverdue, s.xb.Code}}
 	var found []lapse
 	for _, o := range s.report.Observations {
 		found = append(found, lapse{o.Class, o.Code, o.Party})

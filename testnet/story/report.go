@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/network"
@@ -124,8 +124,8 @@ type RungLine struct {
 // ObservationLine is a broken rule or a lapse that the auditor found.
 type ObservationLine struct {
 	// Class is "protocol" for a broken rule and "terms" for a missed deadline.
-	Class judge.Class   `json:"class"`
-	Code  judge.Code    `json:"code"`
+	Class audit.Class   `json:"class"`
+	Code  audit.Code    `json:"code"`
 	Party hotline.Party `json:"party"` // owner of the log
 	// Other is set if either Party or Other is at fault, and the logs do not show which.
 	Other hotline.Party `json:"other,omitempty"`
@@ -148,7 +148,7 @@ func exportAndReport(ctx context.Context, w *network.Network, r *Report) error {
 		}
 		dirs = append(dirs, dir)
 	}
-	found, err := judge.Replay(ctx, dirs, judge.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
+	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: w.Documents.Convention().ID, TempDir: w.Dir})
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -96,7 +96,7 @@ type open map[hotline.Party]map[verdict]bool
 
 // checkVerdicts compares three verdicts about every duty: the auditor's, the one of the party's own
 // ledger, and the one derived from the statements alone.
-func checkVerdicts(logs invariants.Logs, found []judge.Observation, shown open) error {
+func checkVerdicts(logs invariants.Logs, found []audit.Observation, shown open) error {
 	var errs []error
 	for party, log := range logs {
 		own, err := verdicts(party, log)
@@ -105,7 +105,7 @@ func checkVerdicts(logs invariants.Logs, found []judge.Observation, shown open) 
 		}
 		auditor := map[verdict]hotline.Time{}
 		for _, o := range found {
-			if o.Class != judge.Terms {
+			if o.Class != audit.Terms {
 				if o.Party == party {
 					errs = append(errs, fmt.Errorf("the auditor observes %s in entry %d of %s: %s", o.Code, o.Entry, o.Party, o.Text))
 				}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/invariants"
@@ -109,7 +109,7 @@ func (p *party) overdue() map[verdict]bool {
 
 // judge runs the checks on the evidence of a run, and then tests the checks with planted faults.
 func (w *network) judge(t *testing.T, logs invariants.Logs, dirs []string, shown open) {
-	found, err := judge.Replay(context.Background(), dirs, judge.Options{Convention: w.parties[0].Convention.ID, TempDir: w.Dir})
+	found, err := audit.Replay(context.Background(), dirs, audit.Options{Convention: w.parties[0].Convention.ID, TempDir: w.Dir})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -17,7 +17,7 @@ type evidence struct {
 	logs    invariants.Logs
 	outages map[hotline.Party][]world.Outage
 	heard   []world.Heard
-	found   []judge.Observation
+	found   []audit.Observation
 	shown   open
 }
 
@@ -120,7 +120,7 @@ func planted(t *testing.T, sound *evidence) {
 		}},
 		{"another end of a lapse", "verdicts", "the auditor says", func(_ *testing.T, e *evidence) { e.found[e.lapse()].Done++ }},
 		{"a broken rule", "verdicts", "the auditor observes", func(_ *testing.T, e *evidence) {
-			e.found = append(e.found, judge.Observation{Class: judge.Protocol, Code: judge.DecisionDiffers, Party: "XB"})
+			e.found = append(e.found, audit.Observation{Class: audit.Protocol, Code: audit.DecisionDiffers, Party: "XB"})
 		}},
 		{"an overdue duty that the nodes hide", "verdicts", "show it as open and overdue: false", func(t *testing.T, e *evidence) {
 			for party := range e.shown {
@@ -143,8 +143,8 @@ func planted(t *testing.T, sound *evidence) {
 
 // lapse returns the index of an observed lapse that checkVerdicts compares.
 func (e *evidence) lapse() int {
-	return slices.IndexFunc(e.found, func(o judge.Observation) bool {
-		return o.Code == judge.AcknowledgeOverdue || o.Code == judge.AssessOverdue
+	return slices.IndexFunc(e.found, func(o audit.Observation) bool {
+		return o.Code == audit.AcknowledgeOverdue || o.Code == audit.AssessOverdue
 	})
 }
 

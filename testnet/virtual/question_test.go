@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/long"
@@ -58,7 +58,7 @@ func TestFivePartiesAnswerAQuestion(t *testing.T) {
 	id := a.parties[0].Convention.ID
 	folder := filepath.Join(t.TempDir(), "dossier")
 	if _, err := dossier.Write(t.Context(), folder, *a.question.InCase(), dirs, a.bodies,
-		judge.Options{Convention: id, TempDir: t.TempDir()}); err != nil {
+		audit.Options{Convention: id, TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	n := countOf(t, folder, id)
@@ -94,7 +94,7 @@ func (a *assembly) lapses() *hotline.Record {
 	a.wait(time.Minute)
 	dir := filepath.Join(a.Dir, "record")
 	xb.ExportOf(xb.Seats[0], dir)
-	r, err := judge.Replay(a.T.Context(), []string{dir}, judge.Options{Convention: xb.Convention.ID, TempDir: a.Dir})
+	r, err := audit.Replay(a.T.Context(), []string{dir}, audit.Options{Convention: xb.Convention.ID, TempDir: a.Dir})
 	a.Must(err)
 	defer r.Close()
 	record, err := tally.NewRecord(r, "XA", begin, a.Now())
@@ -145,14 +145,14 @@ func (a *assembly) disclose(p *party, st *hotline.Statement) {
 // countOf checks a dossier and counts the positions in it.
 func countOf(t *testing.T, folder string, convention hotline.ID) *hotline.Count {
 	t.Helper()
-	if _, err := dossier.Check(t.Context(), folder, judge.Options{Convention: convention, TempDir: t.TempDir()}); err != nil {
+	if _, err := dossier.Check(t.Context(), folder, audit.Options{Convention: convention, TempDir: t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	exports, bodies, err := export.ExpandDossiers([]string{folder})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := judge.Replay(t.Context(), exports, judge.Options{Convention: convention, TempDir: t.TempDir()})
+	r, err := audit.Replay(t.Context(), exports, audit.Options{Convention: convention, TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
@@ -90,13 +90,13 @@ func (p *party) notifies(to hotline.Party) {
 // alerts.
 func (w *network) widths(t *testing.T, logs invariants.Logs, dirs []string) (list []time.Duration) {
 	t.Helper()
-	r, err := judge.Replay(context.Background(), dirs, judge.Options{Convention: w.parties[0].Convention.ID, TempDir: t.TempDir()})
+	r, err := audit.Replay(context.Background(), dirs, audit.Options{Convention: w.parties[0].Convention.ID, TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
 	for _, o := range r.Observations {
-		if o.Class == judge.Protocol {
+		if o.Class == audit.Protocol {
 			t.Errorf("%s: %s", o.Code, o.Text)
 		}
 	}

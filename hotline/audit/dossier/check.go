@@ -17,15 +17,15 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // Check verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of its
 // manifest, unchanged, and its facts and the texts of its bodies must follow from its own exports
 // and disclosed bodies. An error wraps ErrUnusable and names the first file that does not. Other
 // texts change from version to version: Dossier.Reworded lists those that differ, as not verified.
-func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, err error) {
+func Check(ctx context.Context, dir string, opt audit.Options) (sum *Dossier, err error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, export.UnusableErrorf(dir, "", "%v", err)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // forkNote is the content of a note on a fork. An audit only looks whether the file is there.
@@ -31,9 +31,9 @@ func (d *builder) noteForksLeftOut(audit func() error) error {
 	return audit()
 }
 
-func forkedParties(r *judge.Report) (list []hotline.Party) {
+func forkedParties(r *audit.Report) (list []hotline.Party) {
 	for _, o := range r.Observations {
-		if o.Code == judge.Fork {
+		if o.Code == audit.Fork {
 			list = append(list, o.Party)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -69,7 +69,7 @@ func (d *builder) auditGivenExports(ctx context.Context, given []string) (map[ho
 	}
 	opt := d.opt
 	opt.Proofs, opt.Witnesses = "", nil
-	whole, err := judge.Replay(ctx, dirs, opt)
+	whole, err := audit.Replay(ctx, dirs, opt)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (d *builder) auditGivenExports(ctx context.Context, given []string) (map[ho
 }
 
 // staleParties returns the parties of the case whose exports an audit finds stale.
-func (d *builder) staleParties(r *judge.Report) (list []hotline.Party, err error) {
+func (d *builder) staleParties(r *audit.Report) (list []hotline.Party, err error) {
 	conduct, err := d.conductInCase(r)
 	if err != nil {
 		return nil, err
@@ -92,8 +92,8 @@ func (d *builder) staleParties(r *judge.Report) (list []hotline.Party, err error
 	return tally.PartiesWith(conduct, tally.StaleExport), nil
 }
 
-func (d *builder) conductInCase(r *judge.Report) (*tally.Conduct, error) {
-	view, err := r.Selected(judge.Selection{Case: d.sum.Case})
+func (d *builder) conductInCase(r *audit.Report) (*tally.Conduct, error) {
+	view, err := r.Selected(audit.Selection{Case: d.sum.Case})
 	if err != nil {
 		return nil, err
 	}

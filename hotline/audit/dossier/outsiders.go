@@ -10,9 +10,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -102,7 +101,7 @@ func (d *builder) findSpare(ctx context.Context, outsiders []string,
 func (d *builder) provesAllWithout(ctx context.Context, names []string) (bool, error) {
 	opt := d.opt
 	opt.Proofs, opt.Forks, opt.Witnesses = "", nil, nil
-	r, err := judge.Replay(ctx, d.pathsOf(without(d.names, names)), opt)
+	r, err := audit.Replay(ctx, d.pathsOf(without(d.names, names)), opt)
 	if errors.Is(err, export.ErrUnusable) {
 		return false, nil
 	}
@@ -114,14 +113,14 @@ func (d *builder) provesAllWithout(ctx context.Context, names []string) (bool, e
 }
 
 type brokenRule struct {
-	code         judge.Code
+	code         audit.Code
 	party, other hotline.Party
 }
 
-func brokenRules(r *judge.Report) map[brokenRule]bool {
+func brokenRules(r *audit.Report) map[brokenRule]bool {
 	rules := map[brokenRule]bool{}
 	for _, o := range r.Observations {
-		if o.Class == judge.Protocol {
+		if o.Class == audit.Protocol {
 			rules[brokenRule{o.Code, o.Party, o.Other}] = true
 		}
 	}
@@ -142,7 +141,7 @@ func (d *builder) findRotas() error {
 		}
 		if until != 0 {
 			d.rotas[x.Head.Party] = max(d.rotas[x.Head.Party], until)
-			d.sum.RotasUntil = max(d.sum.RotasUntil, human.FormatDay(until))
+			d.sum.RotasUntil = max(d.sum.RotasUntil, audit.FormatDay(until))
 		}
 	}
 	d.sum.Rotas = strings.Join(hotline.Strings(slices.Sorted(maps.Keys(d.rotas))), " ")

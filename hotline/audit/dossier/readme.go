@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -56,7 +56,7 @@ func (d *builder) writeReadme() error {
 	r.paragraph("", r.book.Fixed("procedure"))
 	for _, p := range slices.Sorted(maps.Keys(d.rotas)) {
 		r.WriteString("\n")
-		r.paragraph("", r.text("rota", "party", string(p), "day", human.FormatDay(d.rotas[p])))
+		r.paragraph("", r.text("rota", "party", string(p), "day", audit.FormatDay(d.rotas[p])))
 	}
 	r.WriteString("\n")
 	r.paragraph("", r.text("directories"))

@@ -11,8 +11,8 @@ import (
 	"path"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -21,10 +21,10 @@ import (
 
 // ProvableEvent is a line of the chronology with its provable interval.
 type ProvableEvent struct {
-	judge.Event
+	audit.Event
 	// Provable is the period in which witnesses prove that the entry was made. It is absent if the
 	// exports show two different histories of the log.
-	Provable *judge.Interval `json:"provable,omitempty"`
+	Provable *audit.Interval `json:"provable,omitempty"`
 }
 
 // caseEvents yields the events of the case, without the events common to all cases.
@@ -56,7 +56,7 @@ type dossierText struct {
 }
 
 func (d *builder) writeAuditResultFiles() error {
-	ofCase := func(v *judge.Verdict) bool { return v.Case == d.sum.Case }
+	ofCase := func(v *audit.Verdict) bool { return v.Case == d.sum.Case }
 	list := []dossierText{
 		{"chronology.txt", d.writeChronology},
 		{export.FileChronology, func(w io.Writer) error {
@@ -70,8 +70,8 @@ func (d *builder) writeAuditResultFiles() error {
 		{"bodies.txt", d.writeBodyIndex},
 	}
 	if counts, unread := d.report.CountQuestions(d.shown, hotline.CountPositions); len(counts)+len(unread) > 0 {
-		for _, count := range []judge.CountFunc{
-			judge.CountPositionsWithNonVoters, judge.CountPositionsIgnoringUndisclosed,
+		for _, count := range []audit.CountFunc{
+			audit.CountPositionsWithNonVoters, audit.CountPositionsIgnoringUndisclosed,
 		} {
 			earlier, _ := d.report.CountQuestions(d.shown, count)
 			hash := sha256.New()
@@ -87,7 +87,7 @@ func (d *builder) writeAuditResultFiles() error {
 			}})
 	}
 	if len(d.opt.OwnProgram) > 0 {
-		earlier := func(v *judge.Verdict) bool { return ofCase(v) && !d.report.MissingInEarlierReleases(v) }
+		earlier := func(v *audit.Verdict) bool { return ofCase(v) && !d.report.MissingInEarlierReleases(v) }
 		if err := render.WriteCaseJSON(&d.earlierVerdicts, d.sum.Case, "verdicts",
 			render.Filter(d.report.VerdictsAsLogged(), earlier)); err != nil {
 			return err
@@ -122,7 +122,7 @@ func (d *builder) writeChronology(w io.Writer) error {
 func (d *builder) writeBodyIndex(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "Statements of case %s, and whether their bodies are shown\n", d.sum.Case)
-	retractions := map[hotline.ID]judge.Retraction{}
+	retractions := map[hotline.ID]audit.Retraction{}
 	for x, err := range d.report.Retractions() {
 		if err != nil {
 			return err

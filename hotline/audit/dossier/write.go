@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/render"
 )
 
@@ -78,7 +78,7 @@ type Dossier struct {
 // ErrUnusable if the input cannot be judged, or if a disclosed body belongs to no statement of the
 // case.
 func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
-	opt judge.Options) (*Dossier, error) {
+	opt audit.Options) (*Dossier, error) {
 	d := newBuilder(id, opt)
 	if err := d.build(ctx, out, dirs, disclosed); err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 	return &d.sum, nil
 }
 
-func newBuilder(id hotline.CaseID, opt judge.Options) *builder {
+func newBuilder(id hotline.CaseID, opt audit.Options) *builder {
 	return &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
 		shown: map[hotline.ID]hotline.Body{}, earlierBodies: map[string][]string{},
 		officers: export.OfficerNames{}, authors: map[hotline.TLP][]hotline.Party{}, sum: Dossier{Case: id.Key()}}
@@ -117,10 +117,10 @@ func (e rewordedError) Unwrap() error { return e.cause }
 type builder struct {
 	dir     string
 	id      hotline.CaseID
-	opt     judge.Options
+	opt     audit.Options
 	names   []string // directory name of each export: PARTY-GENERATION
 	exports export.Set
-	report  *judge.Report
+	report  *audit.Report
 	// keepsOutsiders is set for a check, which takes a dossier as it is.
 	keepsOutsiders bool
 	rotas          map[hotline.Party]hotline.Time // the end of each party's last rota
@@ -160,7 +160,7 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	opt.Witnesses = nil // whom to trust is the reader's choice, and must not change the files
 	audit := func() (err error) {
 		d.closeReport()
-		if d.report, err = judge.Replay(ctx, d.pathsOf(d.names), opt); err == nil {
+		if d.report, err = audit.Replay(ctx, d.pathsOf(d.names), opt); err == nil {
 			unsaid := d.report.MarkAsDossier()
 			d.sum.Contradicted = strings.Join(hotline.Strings(unsaid.Contradicted), " ")
 			d.sum.UnknownWitness = strings.Join(hotline.Strings(unsaid.UnknownWitness), " ")
@@ -220,7 +220,7 @@ func (d *builder) pathsOf(names []string) []string {
 
 // hasForkProof reports whether the audit wrote the proof of a fork.
 func (d *builder) hasForkProof() bool {
-	return slices.ContainsFunc(d.report.Observations, func(o judge.Observation) bool { return o.Proof != "" })
+	return slices.ContainsFunc(d.report.Observations, func(o audit.Observation) bool { return o.Proof != "" })
 }
 
 // writeCaseExports reduces each given export to the case, drops duplicates, and stores the results
@@ -231,7 +231,7 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 		return err
 	}
 	defer given.Close()
-	progress := judge.NewProgressCallback(given, &d.opt)
+	progress := audit.NewProgressCallback(given, &d.opt)
 	base := filepath.Join(d.dir, export.DirExports)
 	if err := os.Mkdir(base, 0o700); err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/lazy"
@@ -160,14 +160,14 @@ func (w translator) describeCircumstances(p hotline.Party, f *tally.Finding) (li
 }
 
 // describeShortening says which amendment shortened a deadline of p, and if p did not sign it.
-func (w translator) describeShortening(p hotline.Party, s *judge.Shortening) string {
+func (w translator) describeShortening(p hotline.Party, s *audit.Shortening) string {
 	if s.Signed {
 		return w.describeShorterTerm(s)
 	}
 	return w.joinSentences(w.describeShorterTerm(s), w.book.Text("audit.shortened-unsigned", "party", printableParty(p)))
 }
 
-func (w translator) describeShorterTerm(s *judge.Shortening) string {
+func (w translator) describeShorterTerm(s *audit.Shortening) string {
 	return w.book.Text("audit.shortened", "version", formatCount(s.Version), "before", w.describeTerm(s.Before),
 		"term", w.describeTerm(s.Term))
 }
@@ -206,7 +206,7 @@ func (w translator) describeTerms(versions []*hotline.SignedConvention) (list []
 }
 
 // WriteTerms writes the articles of each version of the convention in the selected period.
-func WriteTerms(r *judge.Report, out io.Writer, language codebook.Language) error {
+func WriteTerms(r *audit.Report, out io.Writer, language codebook.Language) error {
 	b, w, s := bufio.NewWriter(out), translator{book: codebook.Open(language)}, r.Selection()
 	for i, t := range w.describeTerms(r.VersionsInForce(s.From, cmp.Or(s.Until, hotline.LastTime+1))) {
 		if i > 0 {

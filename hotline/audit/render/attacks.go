@@ -9,8 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
@@ -90,27 +89,27 @@ func (w translator) describeOmitted(g *tally.AttackGroup) string {
 		w.book.Text("audit.attacks-more-pairs", "list", w.book.List(pairs)))
 }
 
-var warningKeys = map[judge.ActKind]codebook.Key{judge.Warned: "audit.warned-of",
-	judge.WarnedUnreadably: "audit.conduct-unreadable-warning", judge.WarningRejected: "audit.conduct-rejected-warning",
-	judge.RetractedAlert: "audit.conduct-retracted-alert"}
+var warningKeys = map[audit.ActKind]codebook.Key{audit.Warned: "audit.warned-of",
+	audit.WarnedUnreadably: "audit.conduct-unreadable-warning", audit.WarningRejected: "audit.conduct-rejected-warning",
+	audit.RetractedAlert: "audit.conduct-retracted-alert"}
 
 // warningKey names the sentence that says what became of a warning.
-func warningKey(a *judge.Act) codebook.Key {
+func warningKey(a *audit.Act) codebook.Key {
 	switch a.Receipts {
-	case judge.NoReceipt:
+	case audit.NoReceipt:
 		return "audit.conduct-warned-no-receipt"
-	case judge.SomeReceipts:
+	case audit.SomeReceipts:
 		return "audit.warned-partly"
 	}
 	return warningKeys[a.Kind]
 }
 
 // describeWarnings returns one sentence for each sender and each fate of its warnings.
-func (w translator) describeWarnings(acts []judge.Act) string {
+func (w translator) describeWarnings(acts []audit.Act) string {
 	var list []string
 	for rest := slices.Clone(acts); len(rest) > 0; {
 		first, to := rest[0], []hotline.Party(nil)
-		rest = slices.DeleteFunc(rest, func(a judge.Act) bool {
+		rest = slices.DeleteFunc(rest, func(a audit.Act) bool {
 			if warningKey(&a) != warningKey(&first) || a.Party != first.Party {
 				return false
 			}
@@ -125,7 +124,7 @@ func (w translator) describeWarnings(acts []judge.Act) string {
 }
 
 // describeReports returns one sentence for each third state that has reported traffic.
-func (w translator) describeReports(pairs []judge.Word) string {
+func (w translator) describeReports(pairs []audit.Word) string {
 	told := map[hotline.Party][]hotline.Party{}
 	for _, p := range pairs {
 		told[p.To] = append(told[p.To], p.Victim)
@@ -159,7 +158,7 @@ func (w translator) describeGround(g tally.Ground) string {
 }
 
 // quoteWord says what a victim has last said, and whether that is on record.
-func (w translator) quoteWord(word judge.Word) string {
+func (w translator) quoteWord(word audit.Word) string {
 	if word.Disclosed { // only that the traffic continues counts, and the body has words of its own
 		return w.book.Text("audit.disclosed-word", "asker", string(word.Victim), "party", string(word.To))
 	}
@@ -168,7 +167,7 @@ func (w translator) quoteWord(word judge.Word) string {
 }
 
 // describeWord says what the lines of the inquiries leave out of a victim's word.
-func (w translator) describeWord(word judge.Word) (line attackLine) {
+func (w translator) describeWord(word audit.Word) (line attackLine) {
 	if word.Disclosed && !word.Asked {
 		line.Lead = w.quoteWord(word)
 	}
@@ -194,7 +193,7 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 	line := attackLine{Lead: w.about(t, "asked", "")}
 	if t.Request == hotline.RequestStop && t.Again {
 		line.Lead = w.book.Text("audit.asked-stop-again", "asker", string(t.Asker), "party", string(t.Asked),
-			"time", human.FormatSecond(t.Time))
+			"time", audit.FormatSecond(t.Time))
 	} else if t.Request == hotline.RequestStop {
 		line.Lead = w.about(t, "asked-stop", "")
 	}
@@ -220,7 +219,7 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 	case t.Withdrawn:
 		a.say(w, w.about(t, "withdrew", ""))
 	case t.EndOutdated:
-		a.say(w, w.book.Text("audit.former-end", "asker", string(t.Asker), "time", human.FormatSecond(t.Confirmed)))
+		a.say(w, w.book.Text("audit.former-end", "asker", string(t.Asker), "time", audit.FormatSecond(t.Confirmed)))
 	case t.Course == tally.Unconfirmed && t.Word.Says != hotline.TrafficEnded:
 		a.say(w, w.about(t, map[bool]string{false: "no-word", true: "no-word-since"}[t.Again], ""))
 	}
@@ -326,7 +325,7 @@ func (w translator) writeAttacks(out io.Writer, groups []attackGroup) {
 	for _, g := range groups {
 		fmt.Fprintf(out, "\n%s\n", strings.TrimRight(g.Heading+"\n  "+g.Note, " \n"))
 		for _, a := range g.Attacks {
-			fmt.Fprintf(out, "  %s  %s\n", human.FormatSecond(a.Began), shortID(a.Case))
+			fmt.Fprintf(out, "  %s  %s\n", audit.FormatSecond(a.Began), shortID(a.Case))
 			for _, l := range a.Lines {
 				fmt.Fprintf(out, "    %s\n", w.joinSentences(l.Lead, l.Text, l.Last))
 				if l.Got != "" {

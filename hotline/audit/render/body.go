@@ -8,9 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 )
@@ -30,7 +29,7 @@ func translatedFields(book *codebook.Book, b hotline.Body) []Field {
 }
 
 // disclosedFields returns the content of a disclosed body, and names its withheld parts.
-func disclosedFields(book *codebook.Book, s *judge.DisclosedBody) []Field {
+func disclosedFields(book *codebook.Book, s *audit.DisclosedBody) []Field {
 	list := translatedFields(book, s.Body)
 	for _, p := range s.Withheld {
 		list = append(list, Field{"withheld", book.Label(p.String())})
@@ -95,7 +94,7 @@ func hitLines(book *codebook.Book, hitOrHint any) (lines []string) {
 func formatHitValue(book *codebook.Book, name string, value any) string {
 	switch v := value.(type) {
 	case int64: // only the times have this type
-		return human.FormatTime(hotline.Time(v))
+		return audit.FormatTime(hotline.Time(v))
 	case fmt.Stringer:
 		return v.String()
 	case *hotline.HitHint:
@@ -116,7 +115,7 @@ func formatValue(book *codebook.Book, name string, value any) string {
 	case string:
 		return v
 	case hotline.Time:
-		return human.FormatTime(v)
+		return audit.FormatTime(v)
 	case uint8:
 		return word(int(v))
 	case []uint16:
@@ -164,17 +163,17 @@ func formatExcerpts(list []hotline.Excerpt) string {
 // formatDutyHistory formats the record of a party's duties that comes with a question: one line for
 // the period, and one for each duty.
 func formatDutyHistory(r *hotline.Record) string {
-	lines := []string{human.FormatTime(r.From) + " to " + human.FormatTime(r.Until)}
+	lines := []string{audit.FormatTime(r.From) + " to " + audit.FormatTime(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
-		line := fmt.Sprintf("%s %s: due %s", d.Duty, d.Subject.Short(), human.FormatTime(d.Due))
+		line := fmt.Sprintf("%s %s: due %s", d.Duty, d.Subject.Short(), audit.FormatTime(d.Due))
 		switch late := d.LateBy(); {
 		case d.Done == 0:
 			line += ", not done"
 		case late > 0:
-			line += fmt.Sprintf(", done %s, %s late", human.FormatTime(d.Done), time.Duration(late)*time.Millisecond)
+			line += fmt.Sprintf(", done %s, %s late", audit.FormatTime(d.Done), time.Duration(late)*time.Millisecond)
 		default:
-			line += ", done " + human.FormatTime(d.Done)
+			line += ", done " + audit.FormatTime(d.Done)
 		}
 		if d.Reason != "" {
 			line += ", reason given: " + string(d.Reason)

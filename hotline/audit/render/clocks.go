@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // One wrong clock contradicts every statement that passes meanwhile, and changes each duration that
@@ -21,12 +20,12 @@ func (w translator) markUncertain(span rendered, clocksDiffered bool) rendered {
 }
 
 // renderDelay returns how late a duty was done.
-func (w translator) renderDelay(v judge.Verdict) rendered {
+func (w translator) renderDelay(v audit.Verdict) rendered {
 	return w.markUncertain(w.renderDuration(v.Late), v.Clocks != nil)
 }
 
 // dateClockDifferences returns one sentence for all differences of clocks, or "".
-func (w translator) dateClockDifferences(list []judge.ClockDifference) string {
+func (w translator) dateClockDifferences(list []audit.ClockDifference) string {
 	if len(list) == 0 || w.inDossier {
 		return ""
 	}
@@ -34,18 +33,18 @@ func (w translator) dateClockDifferences(list []judge.ClockDifference) string {
 	for _, d := range list {
 		all.From, all.Until, all.By = min(all.From, d.From), max(all.Until, d.Until), max(all.By, d.By)
 	}
-	return w.book.Text("audit.lead-clocks", "first", human.FormatSecond(all.From), "last", human.FormatSecond(all.Until),
+	return w.book.Text("audit.lead-clocks", "first", audit.FormatSecond(all.From), "last", audit.FormatSecond(all.Until),
 		"span", string(w.renderDuration(all.By)))
 }
 
 // splitBroken returns the broken rules with which a report begins, and those that a wrong clock can
 // explain, which stand further down. No sentence dates a clock that contradicts only itself, so the
 // first such observation of each party stays on top.
-func (w translator) splitBroken(all []judge.Observation) (top, clocks []judge.Observation) {
+func (w translator) splitBroken(all []audit.Observation) (top, clocks []audit.Observation) {
 	var setBack []hotline.Party
 	for _, o := range all {
 		switch {
-		case o.Class != judge.Protocol:
+		case o.Class != audit.Protocol:
 		case o.Skew == 0 || w.inDossier:
 			top = append(top, o)
 		case o.Other == "" && !slices.Contains(setBack, o.Party):

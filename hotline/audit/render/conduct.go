@@ -8,9 +8,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
@@ -80,7 +79,7 @@ func (*conclusion) IsProvedFault(column int, count uint64) bool {
 func english() translator { return translator{book: codebook.Open(codebook.English)} }
 
 // concludeReport returns the whole conclusion of a report, and the conduct that it rests on.
-func (w translator) concludeReport(r *judge.Report) (*conclusion, *tally.Conduct, error) {
+func (w translator) concludeReport(r *audit.Report) (*conclusion, *tally.Conduct, error) {
 	c, err := tally.NewConduct(r)
 	if err != nil {
 		return nil, nil, err
@@ -132,7 +131,7 @@ func (w translator) concludeCounts(c *tally.Conduct, review *tally.Review) *conc
 }
 
 // describeBrokenRules says once for each party which rules or proofs it broke.
-func (w translator) describeBrokenRules(r *judge.Report, broken []judge.Observation) (list []string) {
+func (w translator) describeBrokenRules(r *audit.Report, broken []audit.Observation) (list []string) {
 	for _, o := range broken {
 		if sentence := w.explainHead(&o); sentence != "" {
 			list = append(list, "  "+sentence)
@@ -151,7 +150,7 @@ func (w translator) describeBrokenRules(r *judge.Report, broken []judge.Observat
 	return slices.Compact(list)
 }
 
-func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier bool) *conclusion {
+func (w translator) conclude(c *tally.Conduct, floods []audit.Flood, inDossier bool) *conclusion {
 	out := &conclusion{Scope: w.scope(c, floods)}
 	out.Result, out.Rest = w.headline(c, inDossier)
 	for _, p := range c.Parties {
@@ -388,15 +387,15 @@ func (w translator) partyNames(parties []hotline.Party) string {
 }
 
 // describeSelection says what a report is limited to.
-func (w translator) describeSelection(s judge.Selection) (list []string) {
+func (w translator) describeSelection(s audit.Selection) (list []string) {
 	if s.Case != "" {
 		list = append(list, w.book.Text("audit.only-case", "case", export.AbbreviateCaseKey(s.Case)))
 	}
 	if s.From != 0 {
-		list = append(list, w.book.Text("audit.only-from", "day", human.FormatDay(s.From)))
+		list = append(list, w.book.Text("audit.only-from", "day", audit.FormatDay(s.From)))
 	}
 	if s.Until != 0 {
-		list = append(list, w.book.Text("audit.only-until", "day", human.FormatDay(s.Until)))
+		list = append(list, w.book.Text("audit.only-until", "day", audit.FormatDay(s.Until)))
 	}
 	return list
 }
@@ -455,14 +454,14 @@ func writeCountedConduct(w io.Writer, c *tally.Conduct, review *tally.Review) {
 }
 
 // writeLabel begins a text that disclosed bodies have shaped. A dossier labels its texts itself.
-func writeLabel(w io.Writer, r *judge.Report) {
+func writeLabel(w io.Writer, r *audit.Report) {
 	if label := r.Label(); label != 0 && !r.InDossier() {
 		fmt.Fprintf(w, "%s\n\n", label)
 	}
 }
 
 // WriteConclusion writes the conclusion of a report as text in a language.
-func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language) error {
+func WriteConclusion(r *audit.Report, out io.Writer, language codebook.Language) error {
 	b, w := bufio.NewWriter(out), translator{book: codebook.Open(language)}
 	c, _, err := w.concludeReport(r)
 	if err != nil {
@@ -480,7 +479,7 @@ func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language)
 }
 
 // writeFooter says which convention a text rests on, and how far its translation is checked.
-func (w translator) writeFooter(b io.Writer, r *judge.Report) {
+func (w translator) writeFooter(b io.Writer, r *audit.Report) {
 	convention := codebook.Key("audit.unpinned")
 	if r.Pinned {
 		convention = "audit.pinned"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // Tables lists the tables of WriteCSV.
@@ -18,7 +18,7 @@ var Tables = []string{"statements", "chronology", "verdicts", "observations"}
 // WriteCSV writes one of Tables as CSV (RFC 4180) with a header line. Times are UTC, RFC 3339 with
 // milliseconds; a value that the exports do not show is empty. A cell that a spreadsheet could read
 // as a formula begins with an apostrophe.
-func WriteCSV(r *judge.Report, w io.Writer, tableName string) error {
+func WriteCSV(r *audit.Report, w io.Writer, tableName string) error {
 	switch tableName {
 	case "statements":
 		return writeCSVTable(w, "id,kind,status,precedence,case,from,to,sequence,generation,tendered_as,tendered,received,acknowledged,rejected",
@@ -31,7 +31,7 @@ func WriteCSV(r *judge.Report, w io.Writer, tableName string) error {
 			"late_ms,reason,reason_entry,awaited_by,awaited_outcome,differs,text", r.Verdicts(), verdictCells)
 	case "observations":
 		return writeCSVTable(w, "class,code,section,party,other,entry,status,due,done,text",
-			func(yield func(judge.Observation, error) bool) {
+			func(yield func(audit.Observation, error) bool) {
 				for _, o := range r.Observations {
 					if !yield(o, nil) {
 						return
@@ -64,24 +64,24 @@ func writeCSVTable[T any](w io.Writer, head string, all iter.Seq2[T, error], cel
 	return out.Error()
 }
 
-func statementCells(s *judge.Statement) []string {
+func statementCells(s *audit.Statement) []string {
 	return []string{s.ID, s.Kind, s.Status, s.Precedence, s.Case, string(s.From), string(s.To),
 		formatCount(s.Sequence), formatCount(s.Generation), formatCount(s.TenderedAs),
 		formatRFC3339(s.Tendered), formatRFC3339(s.Received), formatRFC3339(s.Acknowledged), string(s.Rejected)}
 }
 
-func eventCells(e *judge.Event) []string {
+func eventCells(e *audit.Event) []string {
 	return []string{formatRFC3339(e.Time), string(e.Party), formatCount(e.Generation), formatCount(e.Entry), e.Type,
 		e.Kind, string(e.Peer), e.Statement, e.Case, e.Status,
 		strconv.FormatBool(e.Routine), e.Text}
 }
 
-func verdictCells(v *judge.Verdict) []string {
+func verdictCells(v *audit.Verdict) []string {
 	late, by, outcome, differs := "", "", "", ""
 	if a := v.Awaited; a != nil {
 		by, outcome, differs = string(a.Party), string(a.Outcome), strconv.FormatBool(a.Differs)
 	}
-	if v.Outcome == judge.DoneLate {
+	if v.Outcome == audit.DoneLate {
 		late = strconv.FormatInt(int64(v.Late), 10)
 	}
 	return []string{string(v.Party), string(v.Log), formatCount(v.Generation), v.Duty, string(v.Role),
@@ -92,7 +92,7 @@ func verdictCells(v *judge.Verdict) []string {
 		outcome, differs, v.Text}
 }
 
-func observationCells(o *judge.Observation) []string {
+func observationCells(o *audit.Observation) []string {
 	return []string{string(o.Class), string(o.Code), o.Section, string(o.Party), string(o.Other),
 		formatCount(o.Entry), o.Status, formatRFC3339(o.Due), formatRFC3339(o.Done), o.Text}
 }

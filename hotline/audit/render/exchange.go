@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // WriteCrossCheck writes the exchanges and gaps as text.
-func WriteCrossCheck(r *judge.Report, w io.Writer, options TextOptions) error {
+func WriteCrossCheck(r *audit.Report, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	lead, err := writeHeadline(r, b)
 	if err != nil {
@@ -45,7 +45,7 @@ func WriteCrossCheck(r *judge.Report, w io.Writer, options TextOptions) error {
 	return b.Flush()
 }
 
-func writeGaps(r *judge.Report, b *bufio.Writer) error {
+func writeGaps(r *audit.Report, b *bufio.Writer) error {
 	fmt.Fprintf(b, "\nWhat one side shows and the other does not\n")
 	none := true
 	for g, err := range r.Gaps() {
@@ -67,6 +67,6 @@ func writeGaps(r *judge.Report, b *bufio.Writer) error {
 }
 
 // WriteCrossCheckJSON writes one JSON object: the fields of Report, then the array gaps.
-func WriteCrossCheckJSON(r *judge.Report, w io.Writer) error {
+func WriteCrossCheckJSON(r *audit.Report, w io.Writer) error {
 	return writeReportAsJSONObject(r, w, func(b *bufio.Writer) error { return writeJSONArray(b, "gaps", r.Gaps()) })
 }

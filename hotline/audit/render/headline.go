@@ -8,8 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
@@ -157,7 +156,7 @@ func (w translator) endOfEntries(c *tally.Conduct) []string {
 }
 
 // scope says, with names, what the evidence lacks and what else the numbers need beside them.
-func (w translator) scope(c *tally.Conduct, floods []judge.Flood) (list []string) {
+func (w translator) scope(c *tally.Conduct, floods []audit.Flood) (list []string) {
 	name := func(key codebook.Key, parties []hotline.Party) {
 		if len(parties) > 0 {
 			list = append(list, w.book.Text(key, "parties", w.partyNames(parties)))
@@ -187,12 +186,12 @@ func partiesWhere(c *tally.Conduct, holds func(*tally.PartyConduct) bool) (list 
 }
 
 // floodSentences names the floods during which deadlines were missed, the worst first.
-func (w translator) floodSentences(floods []judge.Flood) (list []string) {
-	floods = slices.DeleteFunc(slices.Clone(floods), func(f judge.Flood) bool { return f.Missed == 0 })
-	slices.SortStableFunc(floods, func(a, b judge.Flood) int { return cmp.Compare(b.Missed, a.Missed) })
+func (w translator) floodSentences(floods []audit.Flood) (list []string) {
+	floods = slices.DeleteFunc(slices.Clone(floods), func(f audit.Flood) bool { return f.Missed == 0 })
+	slices.SortStableFunc(floods, func(a, b audit.Flood) int { return cmp.Compare(b.Missed, a.Missed) })
 	for _, f := range floods[:min(len(floods), maxFloods)] {
 		list = append(list, w.book.Text("audit.lead-flood", "party", string(f.Party), "peer", string(f.From),
-			"day", human.FormatDay(f.Began), "status", noIsolates.Replace(w.statusBadge(f.Status).Word),
+			"day", audit.FormatDay(f.Began), "status", noIsolates.Replace(w.statusBadge(f.Status).Word),
 			"count", formatCount(f.Peak), "missed", formatCount(f.Missed)))
 	}
 	if more := len(floods) - maxFloods; more > 0 {
@@ -202,7 +201,7 @@ func (w translator) floodSentences(floods []judge.Flood) (list []string) {
 }
 
 // writeHeadline begins a text that has no whole conclusion, in English.
-func writeHeadline(r *judge.Report, w io.Writer) (*tally.Conduct, error) {
+func writeHeadline(r *audit.Report, w io.Writer) (*tally.Conduct, error) {
 	c, err := tally.NewConduct(r)
 	if err != nil {
 		return nil, err

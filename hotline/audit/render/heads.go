@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
@@ -14,7 +14,7 @@ import (
 // statement's sender alone (SPEC §10.2 rule 9).
 
 // describeNamedLog says who may be at fault if a statement of sender contradicts a log.
-func (w translator) describeNamedLog(sender string, named judge.NamedLog) string {
+func (w translator) describeNamedLog(sender string, named audit.NamedLog) string {
 	key := codebook.Key("audit.head-either")
 	if named.Forked {
 		key = "audit.head-forked"
@@ -54,13 +54,13 @@ func (w translator) contradictionLead(c *tally.Conduct) string {
 }
 
 // otherSuspect returns the party that may be at fault in place of that of an observation, or "".
-func otherSuspect(o *judge.Observation) hotline.Party {
-	return cmp.Or(o.Other, judge.NamedLogOf(o).Owner)
+func otherSuspect(o *audit.Observation) hotline.Party {
+	return cmp.Or(o.Other, audit.NamedLogOf(o).Owner)
 }
 
 // explainHead returns the sentence for an observation about a false head, or "" for any other.
-func (w translator) explainHead(o *judge.Observation) string {
-	named := judge.NamedLogOf(o)
+func (w translator) explainHead(o *audit.Observation) string {
+	named := audit.NamedLogOf(o)
 	if named.Owner == "" {
 		return ""
 	}

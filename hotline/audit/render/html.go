@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
@@ -38,7 +38,7 @@ var partsSource string // template parts that all HTML reports share
 
 // htmlReport holds the data for the template.
 type htmlReport struct {
-	*judge.Report
+	*audit.Report
 	Language    codebook.Language
 	Direction   string      // text direction: "ltr" or "rtl"
 	TLP         hotline.TLP // the strictest label of the disclosed bodies; zero without any
@@ -55,11 +55,11 @@ type htmlReport struct {
 	GroupsMore  uint64          // number of summary rows that are omitted
 	Cases       []*caseTable
 	// events in which a third party confirms that it relayed a statement
-	passed     map[passageKey]*judge.Event
+	passed     map[passageKey]*audit.Event
 	CasesMore  uint64
-	Duties     []judge.Verdict
+	Duties     []audit.Verdict
 	DutiesMore uint64
-	Rungs      []judge.Rung
+	Rungs      []audit.Rung
 	RungsMore  uint64
 	Lines      []lineOutage
 	Notes      []string
@@ -78,14 +78,14 @@ type brokenTable struct {
 }
 
 type brokenRow struct {
-	judge.Observation
+	audit.Observation
 	Suspect     hotline.Party // see otherSuspect
 	Explanation string        // replaces the words of the code, if it is set
 }
 
-func (w translator) newBrokenTable(name string, all []judge.Observation) brokenTable {
+func (w translator) newBrokenTable(name string, all []audit.Observation) brokenTable {
 	var rows []brokenRow
-	for _, o := range judge.MostImportantObservations(all, MaxPageBroken) {
+	for _, o := range audit.MostImportantObservations(all, MaxPageBroken) {
 		rows = append(rows, brokenRow{o, otherSuspect(&o), w.explainHead(&o)})
 	}
 	return brokenTable{name, rows, uint64(len(all) - len(rows))}
@@ -93,7 +93,7 @@ func (w translator) newBrokenTable(name string, all []judge.Observation) brokenT
 
 // WriteHTMLReport writes the report as one HTML page in a language. It builds the page in memory
 // first, so after an error nothing is written.
-func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) error {
+func WriteHTMLReport(r *audit.Report, w io.Writer, language codebook.Language) error {
 	words := translator{book: codebook.Open(language), inDossier: r.InDossier()}
 	p := &htmlReport{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
 		TLP: r.Label(), tr: words}
@@ -125,7 +125,7 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 // coveredPeriod returns the period for the heading. A party that has no part in the case does not
 // extend it. In a dossier it ends with an export that is known to be old. Otherwise the headline
 // says where that one ends, since one party must not shorten the period of all.
-func coveredPeriod(r *judge.Report, c *tally.Conduct) (first, last hotline.Time) {
+func coveredPeriod(r *audit.Report, c *tally.Conduct) (first, last hotline.Time) {
 	first, end := r.TimeSpan()
 	stale := tally.PartiesWith(c, tally.StaleExport)
 	for _, x := range c.Exports {
@@ -206,12 +206,12 @@ func (p *htmlReport) WarningsByStatus() []tally.StatusPart[warningRow] {
 	return tally.SplitByStatus(p.Warnings, func(w *warningRow) string { return w.Status })
 }
 
-func (p *htmlReport) DutiesByStatus() []tally.StatusPart[judge.Verdict] {
-	return tally.SplitByStatus(p.Duties, func(v *judge.Verdict) string { return v.Status })
+func (p *htmlReport) DutiesByStatus() []tally.StatusPart[audit.Verdict] {
+	return tally.SplitByStatus(p.Duties, func(v *audit.Verdict) string { return v.Status })
 }
 
-func (p *htmlReport) RungsByStatus() []tally.StatusPart[judge.Rung] {
-	return tally.SplitByStatus(p.Rungs, func(w *judge.Rung) string { return w.Status })
+func (p *htmlReport) RungsByStatus() []tally.StatusPart[audit.Rung] {
+	return tally.SplitByStatus(p.Rungs, func(w *audit.Rung) string { return w.Status })
 }
 
 // formatValueTruncated returns a value as text of at most MaxPageText characters.

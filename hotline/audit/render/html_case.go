@@ -6,8 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/timeline"
 )
@@ -35,7 +34,7 @@ type caseTable struct {
 	Unproven  bool         // some row's time rests only on one party's own clock
 	Within    hotline.Time // widest proven time span among the rows that have one
 	Said      []quotation
-	Requests  []judge.RequestState
+	Requests  []audit.RequestState
 	Timeline  template.HTML
 
 	rank   int                 // its place among the cases of the attacks
@@ -141,7 +140,7 @@ func (p *htmlReport) chooseCases(known []*caseTable) map[string]*caseTable {
 // of entries in further cases.
 func (p *htmlReport) collectCases() (list []*caseTable, omittedEntries uint64, err error) {
 	at := map[string]*caseTable{}
-	p.passed = map[passageKey]*judge.Event{}
+	p.passed = map[passageKey]*audit.Event{}
 	for e, err := range p.Chronology() {
 		if err != nil {
 			return nil, 0, err
@@ -180,7 +179,7 @@ var (
 )
 
 // addStatement adds the delivery of a statement to one addressee to the case's table.
-func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
+func (p *htmlReport) addStatement(c *caseTable, s *audit.Statement) {
 	row := c.sent[s.ID]
 	if row == nil {
 		if row = c.addRow(s.Tendered, s.From); row == nil {
@@ -219,7 +218,7 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 }
 
 // timeSinceTender renders the time until a moment of the addressee's clock.
-func (p *htmlReport) timeSinceTender(s *judge.Statement, at hotline.Time) rendered {
+func (p *htmlReport) timeSinceTender(s *audit.Statement, at hotline.Time) rendered {
 	differed := p.ClocksDiffered(s.Tendered, at, s.From, s.To)
 	return p.tr.markUncertain(p.tr.renderDurationRoundedUp(at-s.Tendered), differed)
 }
@@ -229,13 +228,13 @@ func (p *htmlReport) timeSinceTender(s *judge.Statement, at hotline.Time) render
 func (p *htmlReport) addFirstSight(c *caseTable, row *caseRow, party hotline.Party, detected hotline.Time) {
 	if detected != 0 {
 		c.addLineToPartyCell(row, party,
-			p.tr.translateAuditText("first-sight", "time", human.FormatDay(detected)+" "+timeOfDay(detected)))
+			p.tr.translateAuditText("first-sight", "time", audit.FormatDay(detected)+" "+timeOfDay(detected)))
 	}
 }
 
 // addMissedDeadline adds a late duty of the case at its deadline.
-func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
-	if !v.Overdue || v.Role == judge.Clock {
+func (c *caseTable) addMissedDeadline(v *audit.Verdict, tr translator) {
+	if !v.Overdue || v.Role == audit.Clock {
 		return
 	}
 	duty, party := tr.renderCode("duty", v.Duty), v.Party
@@ -243,11 +242,11 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 	switch {
 	case v.Automatic:
 		text = tr.translateAuditText("overdue", "duty", duty, "outcome", rendered(tr.book.Text("audit.unreleased")))
-	case v.Role == judge.Provisional && v.Admitted == nil:
+	case v.Role == audit.Provisional && v.Admitted == nil:
 		party, text = v.Log, tr.translateAuditText("in-vain", "party", v.Party, "duty", duty)
-	case v.Outcome == judge.DoneLate:
+	case v.Outcome == audit.DoneLate:
 		text = tr.translateAuditText("late-by", "span", tr.renderDelay(*v), "duty", duty)
-	case judge.LeftUndone(v):
+	case audit.LeftUndone(v):
 		text = tr.translateAuditText("undone", "duty", duty)
 	default:
 		text = tr.translateAuditText("overdue", "duty", duty, "outcome", tr.renderCode("outcome", v.Outcome))
@@ -256,8 +255,8 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 	if row == nil {
 		return
 	}
-	if row.Late = v.Role == judge.Owed || v.Admitted != nil; row.Late {
-		c.lapses = append(c.lapses, timeline.Act{Time: v.Due, By: v.Party, Missed: judge.OwedDutyClass(v)})
+	if row.Late = v.Role == audit.Owed || v.Admitted != nil; row.Late {
+		c.lapses = append(c.lapses, timeline.Act{Time: v.Due, By: v.Party, Missed: audit.OwedDutyClass(v)})
 	}
 	c.addLineToPartyCell(row, party, text)
 	if v.Shortened != nil {
@@ -319,7 +318,7 @@ func (c *caseTable) sortAndLayOut() {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.by, b.by), cmp.Compare(a.order, b.order))
 	})
 	for i, row := range c.Rows {
-		row.NewDay = i == 0 || human.FormatDay(row.Time) != human.FormatDay(c.Rows[i-1].Time)
+		row.NewDay = i == 0 || audit.FormatDay(row.Time) != audit.FormatDay(c.Rows[i-1].Time)
 		row.Lane = slices.Index(c.Lanes, row.by)
 		for _, party := range c.Lanes {
 			row.Cells = append(row.Cells, row.said[party])

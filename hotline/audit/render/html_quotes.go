@@ -6,13 +6,12 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // quotation is a disclosed body below the table of its case.
 type quotation struct {
-	judge.DisclosedBody
+	audit.DisclosedBody
 	Time      hotline.Time // as in the table
 	Retracted hotline.Time // 0 unless its sender took it back
 }
@@ -43,7 +42,7 @@ func (p *htmlReport) fillQuotations(cases map[string]*caseTable) error {
 	return nil
 }
 
-func (p *htmlReport) markRetraction(c *caseTable, x judge.Retraction) {
+func (p *htmlReport) markRetraction(c *caseTable, x audit.Retraction) {
 	id, what := x.Of.String(), ""
 	for i := range c.Said {
 		if q := &c.Said[i]; q.Party == x.Party && (q.Statement == id || q.Automatic == id) {
@@ -51,8 +50,8 @@ func (p *htmlReport) markRetraction(c *caseTable, x judge.Retraction) {
 		}
 	}
 	if row := c.sent[id]; row != nil && row.by == x.Party {
-		c.addLineToPartyCell(row, x.Party, p.tr.translateAuditText("retracted", "time", human.FormatSecond(x.Time)))
-		what = p.tr.book.List([]string{string(p.tr.renderCode("kind", row.kind)), p.tr.book.Isolate(human.FormatSecond(row.Time))})
+		c.addLineToPartyCell(row, x.Party, p.tr.translateAuditText("retracted", "time", audit.FormatSecond(x.Time)))
+		what = p.tr.book.List([]string{string(p.tr.renderCode("kind", row.kind)), p.tr.book.Isolate(audit.FormatSecond(row.Time))})
 	}
 	code := template.HTML(" <code>" + x.Of.Short() + "</code>") //nolint:gosec // hexadecimal digits
 	c.addLineToPartyCell(c.sent[x.ID.String()], x.Party,

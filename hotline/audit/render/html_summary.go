@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -32,7 +32,7 @@ type stageCount struct {
 }
 
 // add counts an alert that reached the stage at a time of its addressee's clock.
-func (c *stageCount) add(r *judge.Report, s *judge.Statement, at hotline.Time) {
+func (c *stageCount) add(r *audit.Report, s *audit.Statement, at hotline.Time) {
 	c.count++
 	c.longest = max(c.longest, at-s.Tendered)
 	c.clocksDiffered = c.clocksDiffered || r.ClocksDiffered(s.Tendered, at, s.From, s.To)
@@ -50,7 +50,7 @@ func (p *htmlReport) Received(row warningRow) template.HTML {
 // Acknowledged renders how many alerts of a row a person has acknowledged.
 func (p *htmlReport) Acknowledged(row warningRow) template.HTML {
 	if row.acknowledged.count == 0 && row.noReceipt {
-		return p.tr.translateCode("outcome", judge.Hidden)
+		return p.tr.translateCode("outcome", audit.Hidden)
 	}
 	return p.tr.renderStage(row.acknowledged, row.Count)
 }
@@ -117,7 +117,7 @@ func (p *htmlReport) fillSummary() error {
 	for _, c := range p.Cases {
 		cases[c.Name] = c
 	}
-	var rest []judge.Verdict // duties that are not late
+	var rest []audit.Verdict // duties that are not late
 	for v, err := range p.Verdicts() {
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func (p *htmlReport) fillSummary() error {
 			c.addMissedDeadline(&v, p.tr)
 		}
 		switch {
-		case v.Role == judge.Clock && !v.Overdue:
+		case v.Role == audit.Clock && !v.Overdue:
 			// skip delivery and line timers that never expired
 		case v.Overdue && len(p.Duties) < tally.MaxTableRows:
 			p.Duties = append(p.Duties, v)
@@ -147,7 +147,7 @@ func (p *htmlReport) fillSummary() error {
 	return nil
 }
 
-func (s *summary) addWarning(r *judge.Report, sentWarning *judge.Statement) {
+func (s *summary) addWarning(r *audit.Report, sentWarning *audit.Statement) {
 	g, _ := s.warned.GetOrAdd(warningRow{Status: sentWarning.Status, From: sentWarning.From, To: sentWarning.To})
 	if g == nil {
 		s.more++
@@ -168,21 +168,21 @@ func (s *summary) addWarning(r *judge.Report, sentWarning *judge.Statement) {
 	}
 }
 
-func (s *summary) addVerdict(v *judge.Verdict) {
+func (s *summary) addVerdict(v *audit.Verdict) {
 	switch {
-	case v.Role == judge.Clock || v.Admitted != nil:
-	case v.Role == judge.Provisional:
+	case v.Role == audit.Clock || v.Admitted != nil:
+	case v.Role == audit.Provisional:
 		if v.Overdue {
 			s.countUnprovenTiming(oneSided, v, v.Log)
 		}
 	case !v.Overdue && v.Awaited != nil && v.Awaited.Overdue:
 		s.countUnprovenTiming(disputed, v, v.Awaited.Party)
-	case v.Outcome == judge.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
+	case v.Outcome == audit.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
 		s.countUnprovenTiming(ownWord, v, v.Log)
 	}
 }
 
-func (s *summary) countUnprovenTiming(codebookKey string, v *judge.Verdict, logOwner hotline.Party) {
+func (s *summary) countUnprovenTiming(codebookKey string, v *audit.Verdict, logOwner hotline.Party) {
 	if g, _ := s.questions.GetOrAdd(unprovenTiming{Text: codebookKey, Status: v.Status, Party: v.Party, Log: logOwner,
 		Duty: v.Duty}); g != nil {
 		g.Count++
@@ -216,7 +216,7 @@ func truncateList[T any](list *[]T, limit int) (dropped uint64) {
 
 // caveatRow is one kind of caveat with the parties that it applies to.
 type caveatRow struct {
-	Question judge.CaveatKind
+	Question audit.CaveatKind
 	Parties  []hotline.Party
 }
 

@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -22,19 +21,19 @@ func (w translator) templateFuncs() template.FuncMap {
 		"say": w.translateAuditText, "word": w.translateCode, "mark": w.statusBadge, "span": w.renderDuration,
 		"bound": w.renderDurationRoundedUp, "list": w.renderPartyList,
 		"text": formatValueTruncated, "id": shortID, "instant": formatRFC3339,
-		"date": human.FormatDay, "clock": timeOfDay, "fixed": w.book.Fixed,
+		"date": audit.FormatDay, "clock": timeOfDay, "fixed": w.book.Fixed,
 		"label": w.book.Label, "plain": w.renderCode,
 		"delay": w.renderDelay, "notice": escapeCodebookText, "question": w.renderUnprovenTiming,
 		"limit": func(l caveatRow) template.HTML {
 			return w.translateText("limit", string(l.Question), "parties", w.renderParties(l.Parties))
 		},
 		"heading": w.articleHeading, "delays": w.renderDelays, "grounds": w.renderLatenessReasons, "outcomes": w.renderOutcomes,
-		"fields":        func(s judge.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
+		"fields":        func(s audit.DisclosedBody) []Field { return disclosedFields(w.book, &s) },
 		"sentences":     func(list []string) template.HTML { return escapeCodebookText(w.joinSentences(list...)) },
-		"requestBadges": requestBadges, "unknown": unknownParties, "second": human.FormatSecond,
+		"requestBadges": requestBadges, "unknown": unknownParties, "second": audit.FormatSecond,
 		"shortening": w.describeShortening,
 		"add":        func(a uint64, b int) uint64 { return a + uint64(b) },
-		"witnesses": func(l judge.Log) (list []hotline.Party) {
+		"witnesses": func(l audit.Log) (list []hotline.Party) {
 			for _, w := range l.Witnesses {
 				if w.Independent {
 					list = append(list, w.Party)

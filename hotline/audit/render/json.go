@@ -7,7 +7,7 @@ import (
 	"io"
 	"iter"
 
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -24,7 +24,7 @@ func WriteCaseJSON[T any](w io.Writer, id, name string, list iter.Seq2[T, error]
 
 // writeReportAsJSONObject writes one JSON object: the report's fields, followed by the members that
 // the given functions write.
-func writeReportAsJSONObject(r *judge.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
+func writeReportAsJSONObject(r *audit.Report, w io.Writer, more ...func(*bufio.Writer) error) error {
 	if err := r.ComputeVerdicts(); err != nil { // computing the verdicts also detects floods
 		return err
 	}
@@ -47,7 +47,7 @@ func writeReportAsJSONObject(r *judge.Report, w io.Writer, more ...func(*bufio.W
 
 // WriteJSON writes one JSON object: the fields of Report, its conduct, and then the arrays
 // statements (of Statement) and chronology (of Event).
-func WriteJSON(r *judge.Report, w io.Writer) error {
+func WriteJSON(r *audit.Report, w io.Writer) error {
 	conduct, err := tally.NewConduct(r)
 	if err != nil {
 		return err

@@ -4,17 +4,17 @@ import (
 	"fmt"
 	"io"
 
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
 )
 
 // writeOutsideWitnesses says how far each witness outside the convention has confirmed each log,
 // and names those that have confirmed none.
-func (w translator) writeOutsideWitnesses(out io.Writer, r *judge.Report) {
+func (w translator) writeOutsideWitnesses(out io.Writer, r *audit.Report) {
 	gap := "\n"
 	for _, l := range r.Logs {
 		key := codebook.Key("audit.outside-witness")
-		if judge.HasBegunAnew(r, l.Party) {
+		if audit.HasBegunAnew(r, l.Party) {
 			key = "audit.outside-witness-generation"
 		}
 		for _, x := range l.Outside {

@@ -6,12 +6,11 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // WriteForkProof writes as text what a fork proof shows, and what it does not.
-func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
+func WriteForkProof(p *audit.ForkProof, w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n  %s signed two heads of its log, generation %d. Both cannot be heads of one append-only log.\n",
 		p.File, p.Party, p.Generation)
@@ -41,21 +40,21 @@ func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 	return err
 }
 
-func describeForkedHead(h *judge.ForkedHead) string {
+func describeForkedHead(h *audit.ForkedHead) string {
 	text := fmt.Sprintf("%d entries, root %s: a %s", h.Size, h.Root, h.Form)
 	if h.Statement != "" {
 		text += fmt.Sprintf(" for statement %s, logged as entry %d at %s", h.Statement[:12], h.Size-1,
-			human.FormatTime(h.Time))
+			audit.FormatTime(h.Time))
 	}
 	return text + fmt.Sprintf(", signed with the log key %s of directory %d", h.Key[:16], h.Directory)
 }
 
 // WriteInclusion writes as text what an inclusion proof shows, and what it does not.
-func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
+func WriteInclusion(x *audit.Inclusion, w io.Writer) error {
 	text := fmt.Sprintf("logged: entry %d of the log of %s, generation %d, under its checkpoint of %d entries\n",
 		x.Index, x.Party, x.Generation, x.Size)
 	if s := x.Statement; s != nil {
-		text += fmt.Sprintf("holds: %s %s of %s; the log dates it %s\n", s.Kind, s.ID, s.From, human.FormatTime(s.Time))
+		text += fmt.Sprintf("holds: %s %s of %s; the log dates it %s\n", s.Kind, s.ID, s.From, audit.FormatTime(s.Time))
 		if len(s.To) > 0 {
 			text += "addressed: to " + strings.Join(hotline.Strings(s.To), ", ")
 			if s.From == x.Party {
@@ -79,11 +78,11 @@ func WriteInclusion(x *judge.Inclusion, w io.Writer) error {
 			word = "whether it is independent cannot be said without the entry"
 		}
 		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (%s)\n", c.Party,
-			human.FormatTime(hotline.Time(min(c.Seconds, judge.MaxSeconds)*1000)), word)
+			audit.FormatTime(hotline.Time(min(c.Seconds, audit.MaxSeconds)*1000)), word)
 	}
 	for _, c := range x.Outside {
 		text += fmt.Sprintf("witnessed: by %s no later than %s by its clock (independent: outside the convention, by the key that you gave)\n",
-			c.Name, human.FormatTime(hotline.Time(min(c.Seconds, judge.MaxSeconds)*1000)))
+			c.Name, audit.FormatTime(hotline.Time(min(c.Seconds, audit.MaxSeconds)*1000)))
 	}
 	for _, name := range x.Unmatched {
 		text += fmt.Sprintf("not witnessed: the key given for %s matches no signature in this proof\n", name)

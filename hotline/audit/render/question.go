@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/casefile"
 )
 
@@ -51,7 +51,7 @@ func writeVote(w io.Writer, n *hotline.Count) {
 	switch {
 	case v.Result == casefile.VoteRetracted:
 		fmt.Fprintf(w, "  RETRACTED by %s at %s, before it closed: the question has no result\n", n.From,
-			human.FormatTime(v.Retracted))
+			audit.FormatTime(v.Retracted))
 		return
 	case n.Partial:
 		fmt.Fprintf(w, "  cannot be counted: only the log of %s holds every position; ask it for an export of the case\n",
@@ -74,20 +74,20 @@ func writeVote(w io.Writer, n *hotline.Count) {
 	}
 	if until := n.Basis.Until; until != 0 && until < n.Closes {
 		fmt.Fprintf(w, "  the entries shown end at %s, before the question closes: positions could still be given or changed\n",
-			human.FormatTime(until))
+			audit.FormatTime(until))
 	}
 	if v.Retracted >= n.Closes {
 		fmt.Fprintf(w, "  %s retracted the question at %s, after it closed: that does not change the result\n", n.From,
-			human.FormatTime(v.Retracted))
+			audit.FormatTime(v.Retracted))
 	} else if v.Retracted != 0 {
 		fmt.Fprintf(w, "  %s signed a retraction at %s. If another party logged it before the question closed, "+
-			"there is no result; nothing here proves that\n", n.From, human.FormatTime(v.Retracted))
+			"there is no result; nothing here proves that\n", n.From, audit.FormatTime(v.Retracted))
 	}
 }
 
 func writeQuestionResult(w io.Writer, n *hotline.Count) {
 	fmt.Fprintf(w, "\nQuestion %.12s of %s to %s, closes %s\n  %s\n", n.Question, n.From, joinParties(n.Asked),
-		human.FormatTime(n.Closes), printableOneLine(n.Text))
+		audit.FormatTime(n.Closes), printableOneLine(n.Text))
 	writeVote(w, n)
 	for i, o := range n.Options {
 		fmt.Fprintf(w, "  option %d, %s: %s\n", i+1, printableOneLine(o.Text), joinParties(o.Parties))
@@ -112,7 +112,7 @@ func writeQuestionResult(w io.Writer, n *hotline.Count) {
 		}
 		fmt.Fprintf(w, ": %s\n", text)
 		if f := x.First; f != nil {
-			fmt.Fprintf(w, "           logged by %s in entry %d, %s\n", f.Party, f.Index, human.FormatTime(f.Time))
+			fmt.Fprintf(w, "           logged by %s in entry %d, %s\n", f.Party, f.Index, audit.FormatTime(f.Time))
 		}
 		if p := x.Position; p != nil && p.Text != "" {
 			fmt.Fprintf(w, "           %s\n", printableOneLine(p.Text))

@@ -11,8 +11,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -125,14 +124,14 @@ func undecidedDutiesCell(g *tally.ReviewCount) string {
 
 // outcomeCount is a number of duties with one outcome.
 type outcomeCount struct {
-	word  judge.Outcome
+	word  audit.Outcome
 	count uint64
 }
 
 // undecidedDutyCounts returns the outcomes for which a table has no column of its own.
 func undecidedDutyCounts(g *tally.ReviewCount) []outcomeCount {
-	return slices.DeleteFunc([]outcomeCount{{judge.Running, g.Running}, {judge.Lifted, g.Cancelled},
-		{judge.Hidden, g.NotShown}},
+	return slices.DeleteFunc([]outcomeCount{{audit.Running, g.Running}, {audit.Lifted, g.Cancelled},
+		{audit.Hidden, g.NotShown}},
 		func(p outcomeCount) bool { return p.count == 0 })
 }
 
@@ -142,7 +141,7 @@ func onTimeCell(g *tally.ReviewCount) string {
 	if g.OnTimePermille == nil {
 		return formatCount(g.InTime)
 	}
-	return fmt.Sprintf("%d (%s)", g.InTime, human.FormatPermille(*g.OnTimePermille))
+	return fmt.Sprintf("%d (%s)", g.InTime, audit.FormatPermille(*g.OnTimePermille))
 }
 
 // latenessCell returns the median and the longest delay.
@@ -151,9 +150,9 @@ func latenessCell(g *tally.ReviewCount) string {
 	case g.LongestDelay == 0:
 		return "-"
 	case g.MedianDelay == g.LongestDelay:
-		return human.FormatDuration(g.LongestDelay)
+		return audit.FormatDuration(g.LongestDelay)
 	}
-	return fmt.Sprintf("%s, at most %s", human.FormatDuration(g.MedianDelay), human.FormatDuration(g.LongestDelay))
+	return fmt.Sprintf("%s, at most %s", audit.FormatDuration(g.MedianDelay), audit.FormatDuration(g.LongestDelay))
 }
 
 // reasonsCell lists each signed reason for a missed deadline with its count, or returns "-".

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -87,5 +87,5 @@ func shareAndDelayCells(f *tally.Figures) string {
 	if f == nil {
 		return "-\t-\t-"
 	}
-	return fmt.Sprintf("%s\t%s\t%s", human.FormatPermille(f.OnTimePermille), human.FormatDuration(f.Median), f.Tail())
+	return fmt.Sprintf("%s\t%s\t%s", audit.FormatPermille(f.OnTimePermille), audit.FormatDuration(f.Median), f.Tail())
 }

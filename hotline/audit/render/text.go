@@ -7,21 +7,20 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/codebook"
 )
 
 // describeWitnesses returns the witnesses of a log for display.
-func describeWitnesses(l *judge.Log) string {
+func describeWitnesses(l *audit.Log) string {
 	if len(l.Witnesses)+len(l.Outside) == 0 {
 		return "no witness"
 	}
 	var list []string
 	for _, w := range l.Witnesses {
-		text := fmt.Sprintf("%s at %s", w.Party, human.FormatTime(hotline.Time(w.Seconds*1000)))
+		text := fmt.Sprintf("%s at %s", w.Party, audit.FormatTime(hotline.Time(w.Seconds*1000)))
 		switch {
 		case w.Observer:
 			text += " (observer)"
@@ -31,7 +30,7 @@ func describeWitnesses(l *judge.Log) string {
 		list = append(list, text)
 	}
 	for _, w := range l.Outside {
-		list = append(list, fmt.Sprintf("%s at %s (outside the convention)", w.Name, human.FormatTime(hotline.Time(w.Seconds*1000))))
+		list = append(list, fmt.Sprintf("%s at %s (outside the convention)", w.Name, audit.FormatTime(hotline.Time(w.Seconds*1000))))
 	}
 	return fmt.Sprintf("the first %d entries cosigned by %s", l.Cosigned, strings.Join(list, ", "))
 }
@@ -68,7 +67,7 @@ func (t TextOptions) statusPrefix(status string) string {
 }
 
 // WriteOverview writes the text report up to and including the heading of the chronology.
-func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error {
+func WriteOverview(r *audit.Report, b *bufio.Writer, options TextOptions) error {
 	c, lead, err := english().concludeReport(r)
 	if err != nil {
 		return err
@@ -103,14 +102,14 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error 
 }
 
 // WriteEvent writes one line of the chronology. It skips routine events unless options.All is set.
-func WriteEvent(w io.Writer, e *judge.Event, options TextOptions) {
+func WriteEvent(w io.Writer, e *audit.Event, options TextOptions) {
 	if options.All || !e.Routine {
-		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", human.FormatTime(e.Time), e.Party, e.Entry,
+		fmt.Fprintf(w, "  %s  %-8s %6d  %s%s\n", audit.FormatTime(e.Time), e.Party, e.Entry,
 			options.statusPrefix(e.Status), e.Text)
 	}
 }
 
-func writeCaveats(r *judge.Report, b *bufio.Writer) {
+func writeCaveats(r *audit.Report, b *bufio.Writer) {
 	if len(r.NotJudged) == 0 {
 		return
 	}
@@ -120,7 +119,7 @@ func writeCaveats(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
+func writeAuditedLogSummaries(r *audit.Report, b *bufio.Writer) {
 	fmt.Fprintf(b, "\nLogs\n")
 	for _, l := range r.Logs {
 		kind := string(l.Kind)
@@ -134,7 +133,7 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 			kind += ", by its own program"
 		}
 		fmt.Fprintf(b, "  %s generation %d, %s: %d entries, %d shown, %d decided again; %s to %s\n",
-			l.Party, l.Generation, kind, l.Size, l.Shown, l.Decided, human.FormatTime(l.First), human.FormatTime(l.Last))
+			l.Party, l.Generation, kind, l.Size, l.Shown, l.Decided, audit.FormatTime(l.First), audit.FormatTime(l.Last))
 		fmt.Fprintf(b, "      witnesses: %s\n", describeWitnesses(&l))
 		for _, c := range l.Rungs {
 			fmt.Fprintf(b, "      %s climbed rung %s %d times for the duty: %s\n", l.Party, c.Office, c.Count, c.Duty)
@@ -142,12 +141,12 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeObservations(r *judge.Report, b *bufio.Writer, conduct *tally.Conduct, options TextOptions) {
-	if r.ExitCode() == judge.ExitClean && !conduct.Faultless {
+func writeObservations(r *audit.Report, b *bufio.Writer, conduct *tally.Conduct, options TextOptions) {
+	if r.ExitCode() == audit.ExitClean && !conduct.Faultless {
 		fmt.Fprintf(b, "\nNo log given here calls its own party late, and no rule is broken. That is no all-clear: see above.\n")
 		return
 	}
-	if r.ExitCode() == judge.ExitClean {
+	if r.ExitCode() == audit.ExitClean {
 		fmt.Fprintf(b, "\nNothing to observe.\n")
 		return
 	}
@@ -160,14 +159,14 @@ func writeObservations(r *judge.Report, b *bufio.Writer, conduct *tally.Conduct,
 	}
 }
 
-func writeObservation(o *judge.Observation, w io.Writer, options TextOptions) {
+func writeObservation(o *audit.Observation, w io.Writer, options TextOptions) {
 	parties := string(o.Party)
 	if other := otherSuspect(o); other != "" {
 		parties = FormatEitherParty(o.Party, other, " or ") + ", " + parties
 	}
 	fmt.Fprintf(w, "  %s %s (SPEC §%s), %s entry %d: %s%s\n", o.Class, o.Code, o.Section, parties,
 		o.Entry, options.statusPrefix(o.Status), o.Text)
-	if judge.NamedLogOf(o).Forked {
+	if audit.NamedLogOf(o).Forked {
 		fmt.Fprintf(w, "      %s\n", english().explainHead(o))
 	}
 	if o.Proof != "" {
@@ -177,10 +176,10 @@ func writeObservation(o *judge.Observation, w io.Writer, options TextOptions) {
 
 // WriteProtocolObservations prints the observations of class protocol, or nothing if there are
 // none.
-func WriteProtocolObservations(r *judge.Report, w io.Writer) error {
+func WriteProtocolObservations(r *audit.Report, w io.Writer) error {
 	b, title := bufio.NewWriter(w), "\nObservations about these logs\n"
 	for i := range r.Observations {
-		if o := &r.Observations[i]; o.Class == judge.Protocol {
+		if o := &r.Observations[i]; o.Class == audit.Protocol {
 			fmt.Fprint(b, title)
 			writeObservation(o, b, TextOptions{})
 			title = ""
@@ -190,7 +189,7 @@ func WriteProtocolObservations(r *judge.Report, w io.Writer) error {
 }
 
 // writeOverdueDisagreements writes the duties that only the waiting party calls overdue.
-func writeOverdueDisagreements(r *judge.Report, b *bufio.Writer) {
+func writeOverdueDisagreements(r *audit.Report, b *bufio.Writer) {
 	if len(r.Views) == 0 {
 		return
 	}
@@ -200,31 +199,31 @@ func writeOverdueDisagreements(r *judge.Report, b *bufio.Writer) {
 	}
 }
 
-func writeStatement(b *bufio.Writer, s *judge.Statement, options TextOptions) {
+func writeStatement(b *bufio.Writer, s *audit.Statement, options TextOptions) {
 	number, began := fmt.Sprintf(", %d", s.Sequence), "tendered"
 	if s.Generation == 0 {
 		// The sender keeps no log, so its statements have no sequence number and no tender.
 		number, began = "", "issued"
 	}
 	fmt.Fprintf(b, "  %s to %s%s: %s%s %s %s, %s %s", s.From, s.To, number, options.statusPrefix(s.Status),
-		s.Precedence, s.Kind, s.ID[:12], began, human.FormatTime(s.Tendered))
+		s.Precedence, s.Kind, s.ID[:12], began, audit.FormatTime(s.Tendered))
 	switch {
 	case s.Rejected != "":
 		fmt.Fprintf(b, ", not accepted: %s", s.Rejected)
 	case s.Received == 0:
 		fmt.Fprintf(b, ", no receipt")
 	default:
-		fmt.Fprintf(b, ", received %s", human.FormatTime(s.Received))
+		fmt.Fprintf(b, ", received %s", audit.FormatTime(s.Received))
 	}
 	if s.Acknowledged != 0 {
-		fmt.Fprintf(b, ", acknowledged %s", human.FormatTime(s.Acknowledged))
+		fmt.Fprintf(b, ", acknowledged %s", audit.FormatTime(s.Acknowledged))
 	}
 	fmt.Fprintln(b)
 }
 
 // WriteDossierObservations writes the observations.txt of a dossier: headline, logs, observations
 // and caveats.
-func WriteDossierObservations(r *judge.Report, w io.Writer) error {
+func WriteDossierObservations(r *audit.Report, w io.Writer) error {
 	b := bufio.NewWriter(w)
 	lead, err := writeHeadline(r, b)
 	if err != nil {
@@ -238,7 +237,7 @@ func WriteDossierObservations(r *judge.Report, w io.Writer) error {
 }
 
 // WriteReport writes the whole report as text.
-func WriteReport(r *judge.Report, w io.Writer, options TextOptions) error {
+func WriteReport(r *audit.Report, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	if err := WriteOverview(r, b, options); err != nil {
 		return err

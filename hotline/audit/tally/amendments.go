@@ -5,8 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -37,20 +36,20 @@ func ChangesOf(a *Amendment, b *codebook.Book) []string {
 }
 
 // RelaxedBy returns the deadlines that a has lengthened or abolished, unless a was read from JSON.
-func RelaxedBy(a *Amendment) []judge.Relaxation {
+func RelaxedBy(a *Amendment) []audit.Relaxation {
 	if a.next == nil {
 		return nil
 	}
-	return judge.Relaxations(&a.previous.Terms, &a.next.Terms)
+	return audit.Relaxations(&a.previous.Terms, &a.next.Terms)
 }
 
 // ShortenedCount counts the missed deadlines of a finding that one amendment had shortened alike.
 type ShortenedCount struct {
-	judge.Shortening
+	audit.Shortening
 	Count uint64 `json:"count"`
 }
 
-func (f *Finding) addShortened(s judge.Shortening) {
+func (f *Finding) addShortened(s audit.Shortening) {
 	i := slices.IndexFunc(f.Shortened, func(x ShortenedCount) bool { return x.Shortening == s })
 	if i < 0 {
 		i = len(f.Shortened)
@@ -60,7 +59,7 @@ func (f *Finding) addShortened(s judge.Shortening) {
 }
 
 // leaversOf returns those parties to a duty that have left by its deadline.
-func leaversOf(r *judge.Report, v *judge.Verdict) (left []hotline.Party) {
+func leaversOf(r *audit.Report, v *audit.Verdict) (left []hotline.Party) {
 	for _, p := range []hotline.Party{v.Party, v.Peer} {
 		if r.LeftBy(p, v.Due) != nil {
 			left = append(left, p)
@@ -80,7 +79,7 @@ func (f *Finding) addAfterLeaving(left []hotline.Party) {
 }
 
 // EndOfSelection returns the first moment after what a report covers.
-func EndOfSelection(r *judge.Report) hotline.Time {
+func EndOfSelection(r *audit.Report) hotline.Time {
 	_, last := r.TimeSpan()
 	return min(cmp.Or(r.Selection().Until, last+1), last+1)
 }
@@ -113,7 +112,7 @@ func (c *conductCounter) countAmendments() {
 }
 
 func describeAmendment(previous, next *hotline.SignedConvention, signers []hotline.Party) Amendment {
-	a := Amendment{Version: next.Version, From: human.FormatDay(next.ValidFrom), Signers: signers,
+	a := Amendment{Version: next.Version, From: audit.FormatDay(next.ValidFrom), Signers: signers,
 		previous: &previous.Convention, next: &next.Convention}
 	a.Changes = codebook.ChangedArticles(codebook.Open(codebook.English), a.previous, a.next)
 	deciders, _ := previous.Deciders(a.next)

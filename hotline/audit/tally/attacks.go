@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // A report follows the purpose of the convention, which is that attacks end. So it orders cases by
@@ -40,10 +40,10 @@ type Attack struct {
 	Status   hotline.Status
 	Course   Course
 	Began    hotline.Time
-	Warnings []judge.Act
+	Warnings []audit.Act
 	Trails   []*Trail     // the most pressing ones, in the order in which they were made
-	Reports  []judge.Word // the pairs that only a third state's report concerns
-	Words    []judge.Word
+	Reports  []audit.Word // the pairs that only a third state's report concerns
+	Words    []audit.Word
 	More     int // inquiries and words that are left out
 
 	speaker hotline.Party
@@ -62,7 +62,7 @@ type PairCount struct {
 
 // Trail is an inquiry, and those by which its addressee passed it on.
 type Trail struct {
-	*judge.Inquiry
+	*audit.Inquiry
 	Course  Course
 	Further []*Trail
 	Again   bool // its asker had asked the same party to stop before
@@ -87,9 +87,9 @@ type groupKey struct {
 
 // attackLister chooses the attacks to show.
 type attackLister struct {
-	report    *judge.Report
-	selection judge.Selection
-	passedOn  map[passedKey][]*judge.Story // cases that are not yet part of a trail
+	report    *audit.Report
+	selection audit.Selection
+	passedOn  map[passedKey][]*audit.Story // cases that are not yet part of a trail
 	kept      map[groupKey]map[hotline.Party][]*Attack
 	all       map[groupKey]uint64
 	byPair    map[groupKey]map[Pair]uint64
@@ -103,19 +103,19 @@ type passedKey struct {
 }
 
 // passes returns what a case passes on, if it does.
-func passes(s *judge.Story) (key passedKey, ok bool) {
+func passes(s *audit.Story) (key passedKey, ok bool) {
 	if len(s.Warnings) > 0 || len(s.Inquiries) == 0 || s.Inquiries[0].Origin.IsZero() {
 		return key, false
 	}
 	q := s.Inquiries[0]
 	// An inquiry that another party makes in that case is its own matter.
 	return passedKey{q.Origin, q.Asker, q.Status},
-		!slices.ContainsFunc(s.Inquiries, func(x *judge.Inquiry) bool { return x.Asker != q.Asker })
+		!slices.ContainsFunc(s.Inquiries, func(x *audit.Inquiry) bool { return x.Asker != q.Asker })
 }
 
 // ListAttacks returns the selected attacks in the order of a report.
-func ListAttacks(r *judge.Report) ([]AttackGroup, error) {
-	l := &attackLister{report: r, selection: r.Selection(), passedOn: map[passedKey][]*judge.Story{},
+func ListAttacks(r *audit.Report) ([]AttackGroup, error) {
+	l := &attackLister{report: r, selection: r.Selection(), passedOn: map[passedKey][]*audit.Story{},
 		kept: map[groupKey]map[hotline.Party][]*Attack{}, all: map[groupKey]uint64{},
 		byPair: map[groupKey]map[Pair]uint64{}}
 	held := map[string]bool{}
@@ -148,15 +148,15 @@ func ListAttacks(r *judge.Report) ([]AttackGroup, error) {
 	return l.groups(), nil
 }
 
-func (l *attackLister) take(key passedKey) []*judge.Story {
+func (l *attackLister) take(key passedKey) []*audit.Story {
 	defer delete(l.passedOn, key)
 	return l.passedOn[key]
 }
 
 // add lists a case once for each way in which its attacks stand. So one victim's end never speaks
 // for another.
-func (l *attackLister) add(s *judge.Story) {
-	parts := storyParts{story: s, selection: l.selection, attacks: map[[2]hotline.Party]*judge.Attack{}}
+func (l *attackLister) add(s *audit.Story) {
+	parts := storyParts{story: s, selection: l.selection, attacks: map[[2]hotline.Party]*audit.Attack{}}
 	for i := range s.Attacks {
 		if x := &s.Attacks[i]; x.Selected {
 			parts.addAttack(x)
@@ -187,9 +187,9 @@ func (l *attackLister) add(s *judge.Story) {
 
 // storyParts sorts the statements of a case by the course of their attack.
 type storyParts struct {
-	story     *judge.Story
-	selection judge.Selection
-	attacks   map[[2]hotline.Party]*judge.Attack // the selected ones, by victim and other party
+	story     *audit.Story
+	selection audit.Selection
+	attacks   map[[2]hotline.Party]*audit.Attack // the selected ones, by victim and other party
 	byCourse  [OnlyWarned + 1]*Attack
 }
 
@@ -205,7 +205,7 @@ func (p *storyParts) part(c Course, pair Pair, began hotline.Time) *Attack {
 	return a
 }
 
-func (p *storyParts) addAttack(x *judge.Attack) {
+func (p *storyParts) addAttack(x *audit.Attack) {
 	p.attacks[[2]hotline.Party{x.Victim, x.To}] = x
 	a := p.part(courseOf(x), Pair{x.Victim, x.To}, x.Began)
 	a.urgency = min(a.urgency, cmp.Or(x.Urgency, hotline.Routine))
@@ -235,7 +235,7 @@ func (p *storyParts) of(victim, other hotline.Party, t hotline.Time) *Attack {
 }
 
 // keep adds an attack to its group, within the limits.
-func (l *attackLister) keep(a *Attack, s *judge.Story) {
+func (l *attackLister) keep(a *Attack, s *audit.Story) {
 	slices.SortStableFunc(a.Trails, func(x, y *Trail) int { return cmp.Compare(x.Course, y.Course) })
 	a.More = max(0, len(a.Trails)-maxTold) + max(0, len(a.Words)-maxTold)
 	a.Trails, a.Words = a.Trails[:min(len(a.Trails), maxTold)], a.Words[:min(len(a.Words), maxTold)]
@@ -243,7 +243,7 @@ func (l *attackLister) keep(a *Attack, s *judge.Story) {
 	place := func(t *Trail) int { return slices.Index(s.Inquiries, t.Inquiry) }
 	slices.SortFunc(a.Trails, func(x, y *Trail) int { return place(x) - place(y) })
 	for _, t := range a.Trails {
-		t.Again = slices.ContainsFunc(s.Inquiries[:place(t)], func(q *judge.Inquiry) bool {
+		t.Again = slices.ContainsFunc(s.Inquiries[:place(t)], func(q *audit.Inquiry) bool {
 			return q.Request == hotline.RequestStop && q.Asker == t.Asker && q.Asked == t.Asked
 		})
 		l.follow(t, maxTrail)
@@ -275,7 +275,7 @@ func (l *attackLister) follow(t *Trail, steps int) {
 	slices.SortStableFunc(t.Further, func(a, b *Trail) int { return cmp.Compare(a.Time, b.Time) })
 }
 
-func courseOf(a *judge.Attack) Course {
+func courseOf(a *audit.Attack) Course {
 	switch {
 	case a.PassedOn:
 		return Relayed

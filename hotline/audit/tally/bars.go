@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/casefile"
 )
 
@@ -27,7 +27,7 @@ type BarPart struct {
 	HadAnswered string `json:"had_answered,omitempty"`
 	// CannotTell is set if the logs cannot tell whose attack it is. It is the same in the bars of
 	// both states.
-	CannotTell judge.Dispute `json:"cannot_tell,omitzero"`
+	CannotTell audit.Dispute `json:"cannot_tell,omitzero"`
 	// OwnRefusal is set if the party's last answer is a refusal that cannot be a further state's.
 	OwnRefusal bool `json:"own_refusal,omitempty"`
 	// Sealed is set in a part "no_word" if the victim has sent messages that the audit cannot read.
@@ -39,7 +39,7 @@ type BarPart struct {
 
 var barOrder = []string{"traffic_continues", "no_word", "confirmed_ended", "withdrawn"}
 
-func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
+func barPartOf(r *audit.Report, a *audit.Attack) BarPart {
 	p := BarPart{Stands: "no_word", PassedOnTo: a.PassedOnTo, Answer: string(a.Reply)}
 	p.OwnRefusal = a.Reply == casefile.Declined && !a.GotReply && !hidesTrail(r, a)
 	if a.Reply == "" || a.Reply == casefile.NoResult {
@@ -86,7 +86,7 @@ func barPartOf(r *judge.Report, a *judge.Attack) BarPart {
 
 // answerBeforeEnd returns the value of BarPart.HadAnswered. Without it, a party that refused to
 // help would look like one that stopped the attack, once the traffic has ended.
-func answerBeforeEnd(a *judge.Attack) string {
+func answerBeforeEnd(a *audit.Attack) string {
 	switch {
 	case a.Reply == "" || a.Reply == casefile.NoResult:
 		return "none"
@@ -98,11 +98,11 @@ func answerBeforeEnd(a *judge.Attack) string {
 
 // cannotTell reports whether two states dispute where an attack comes from. It is false if the
 // victim has retracted its request, unless the victim still sees the traffic.
-func cannotTell(a *judge.Attack) bool {
-	return a.Dispute != judge.Dispute{} && (a.Request.Stands || isStillSeen(a))
+func cannotTell(a *audit.Attack) bool {
+	return a.Dispute != audit.Dispute{} && (a.Request.Stands || isStillSeen(a))
 }
 
-func isStillSeen(a *judge.Attack) bool {
+func isStillSeen(a *audit.Attack) bool {
 	return a.Request.Open() && a.LastSaidContinues() || a.LeftContinuing()
 }
 

@@ -6,31 +6,31 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/casefile"
 )
 
 // Promise: the victim's word alone decides where an attack is counted, in the bar, the list and the
 // table alike.
 func TestVictimsWordPlacesAnAttack(t *testing.T) {
-	open, ended := judge.Stand{Stands: true}, judge.Stand{Stands: true, Ended: 1}
+	open, ended := audit.Stand{Stands: true}, audit.Stand{Stands: true, Ended: 1}
 	for _, c := range []struct {
-		request judge.Stand
-		word    judge.Word
+		request audit.Stand
+		word    audit.Word
 		bar     string
 		course  Course
 		columns []int
 	}{
-		{open, judge.Word{}, "no_word", Unconfirmed, []int{standingOpen}},
-		{open, judge.Word{Says: hotline.TrafficContinues}, "traffic_continues", Continuing, []int{standingOpen, standingContinues}},
-		{ended, judge.Word{Says: hotline.TrafficEnded}, "confirmed_ended", Ended, []int{standingOpen, standingEnded}},
-		{ended, judge.Word{Says: hotline.TrafficEnded, Unread: 1}, "confirmed_ended", EndedUnread, []int{standingOpen, standingEnded}},
-		{judge.Stand{}, judge.Word{}, "withdrawn", OnlyWarned, []int{standingWithdrawn}},
-		{judge.Stand{}, judge.Word{ContinuesWithdrawn: true}, "traffic_continues", Continuing, []int{standingWithdrawn, standingContinues}},
+		{open, audit.Word{}, "no_word", Unconfirmed, []int{standingOpen}},
+		{open, audit.Word{Says: hotline.TrafficContinues}, "traffic_continues", Continuing, []int{standingOpen, standingContinues}},
+		{ended, audit.Word{Says: hotline.TrafficEnded}, "confirmed_ended", Ended, []int{standingOpen, standingEnded}},
+		{ended, audit.Word{Says: hotline.TrafficEnded, Unread: 1}, "confirmed_ended", EndedUnread, []int{standingOpen, standingEnded}},
+		{audit.Stand{}, audit.Word{}, "withdrawn", OnlyWarned, []int{standingWithdrawn}},
+		{audit.Stand{}, audit.Word{ContinuesWithdrawn: true}, "traffic_continues", Continuing, []int{standingWithdrawn, standingContinues}},
 	} {
-		a := &judge.Attack{Word: c.word, Before: open, Request: c.request}
-		bar, columns := barPartOf(new(judge.Report), a).Stands, columnsOfRequest(a)
+		a := &audit.Attack{Word: c.word, Before: open, Request: c.request}
+		bar, columns := barPartOf(new(audit.Report), a).Stands, columnsOfRequest(a)
 		if bar != c.bar || courseOf(a) != c.course || !slices.Equal(columns, append([]int{standingAsked}, c.columns...)) {
 			t.Errorf("%+v: %s, course %v, columns %v", c, bar, courseOf(a), columns)
 		}
@@ -41,15 +41,15 @@ func TestVictimsWordPlacesAnAttack(t *testing.T) {
 // the exports could show such a state.
 func TestAnswerExplainsItsPartOfTheBar(t *testing.T) {
 	const done, contradicted = casefile.SaidStopped, casefile.ChangeContradiction
-	r := &judge.Report{Logs: []judge.Log{{Party: "XB", Kind: export.Full, Last: 10}}}
-	denied := judge.Word{Reply: done, LastClaim: contradicted}
-	for want, a := range map[string]judge.Attack{
-		"none":        {Word: judge.Word{Reply: casefile.NoResult}},
-		"":            {Word: judge.Word{Reply: casefile.LeadsOn}, PassedOnTo: []hotline.Party{"XC"}},
-		"leads-on":    {Word: judge.Word{Reply: casefile.LeadsOn}},
-		"as-received": {Word: judge.Word{Reply: casefile.Declined}, GotReply: true},
-		"stopped":     {Word: judge.Word{Reply: done, LastClaim: contradicted, RepliedSince: true}},
-		"relapse":     {Word: judge.Word{Reply: done, LastClaim: casefile.ChangeRelapse, ReplyOutdated: true}},
+	r := &audit.Report{Logs: []audit.Log{{Party: "XB", Kind: export.Full, Last: 10}}}
+	denied := audit.Word{Reply: done, LastClaim: contradicted}
+	for want, a := range map[string]audit.Attack{
+		"none":        {Word: audit.Word{Reply: casefile.NoResult}},
+		"":            {Word: audit.Word{Reply: casefile.LeadsOn}, PassedOnTo: []hotline.Party{"XC"}},
+		"leads-on":    {Word: audit.Word{Reply: casefile.LeadsOn}},
+		"as-received": {Word: audit.Word{Reply: casefile.Declined}, GotReply: true},
+		"stopped":     {Word: audit.Word{Reply: done, LastClaim: contradicted, RepliedSince: true}},
+		"relapse":     {Word: audit.Word{Reply: done, LastClaim: casefile.ChangeRelapse, ReplyOutdated: true}},
 		"passed-back": {Word: denied, LastPassedBack: true},
 		"on-trail":    {Word: denied, LedOn: 11},
 		"denied":      {Word: denied, LedOn: 10},

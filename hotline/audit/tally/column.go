@@ -1,6 +1,6 @@
 package tally
 
-import "example.org/hotline/hotline/audit/judge"
+import "example.org/hotline/hotline/audit"
 
 // outcomeColumn is the one column of a table in which a duty is counted. Statistics, reviews and
 // the HTML report share it, so their numbers agree and each row adds up (SPEC §10.5 rule 7).
@@ -18,17 +18,17 @@ const (
 	columnNotShown  // the exports don't show the outcome
 )
 
-func ColumnOf(v *judge.Verdict) outcomeColumn {
+func ColumnOf(v *audit.Verdict) outcomeColumn {
 	switch {
-	case judge.LeftUndone(v):
+	case audit.LeftUndone(v):
 		return ColumnNotDone
-	case v.Overdue || v.Outcome == judge.DoneLate:
+	case v.Overdue || v.Outcome == audit.DoneLate:
 		return columnLate
-	case v.Outcome == judge.InTime:
+	case v.Outcome == audit.InTime:
 		return ColumnInTime
-	case v.Outcome == judge.Running:
+	case v.Outcome == audit.Running:
 		return columnRunning
-	case v.Outcome == judge.Withdrawn || v.Outcome == judge.Lifted:
+	case v.Outcome == audit.Withdrawn || v.Outcome == audit.Lifted:
 		return columnCancelled
 	}
 	return columnNotShown

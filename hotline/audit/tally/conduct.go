@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // Conduct is the conclusion of an audit, party by party: facts with their source, and no score
@@ -134,7 +134,7 @@ type Finding struct {
 	unconfirmable  uint64          // see IsUnconfirmable
 	leftWaiting    []hotline.Party // those of Others with a request that Rejected does not count
 	// namedLogs holds, for each broken rule that is a false head, the log that the head names.
-	namedLogs []judge.NamedLog
+	namedLogs []audit.NamedLog
 }
 
 // EndMayBeSealed reports whether a finding lacks an end, of which a victim may have told in a
@@ -153,7 +153,7 @@ type Ground struct {
 }
 
 // GroundOf returns the ground on which a request was declined.
-func GroundOf(s *judge.RequestState) Ground {
+func GroundOf(s *audit.RequestState) Ground {
 	if s.Ground == 0 {
 		return Ground{}
 	}

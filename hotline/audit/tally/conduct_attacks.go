@@ -2,7 +2,7 @@ package tally
 
 import (
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/casefile"
 )
 
@@ -49,7 +49,7 @@ func (c *conductCounter) countAttacks() error {
 
 // hidesTrail reports whether a party has said that the trail leads on, and the exports cannot show
 // whether it has asked a further state.
-func hidesTrail(r *judge.Report, a *judge.Attack) bool {
+func hidesTrail(r *audit.Report, a *audit.Attack) bool {
 	return a.LedOn != 0 && a.PassedOnTo == nil && !showsWholeTrail(r, a.To, a.LedOn)
 }
 
@@ -69,7 +69,7 @@ func (c *conductCounter) countNotYetDue() error {
 	if len(c.unanswered) == 0 {
 		return nil
 	}
-	whole, err := c.report.Selected(judge.Selection{})
+	whole, err := c.report.Selected(audit.Selection{})
 	if err != nil {
 		return err
 	}
@@ -78,11 +78,11 @@ func (c *conductCounter) countNotYetDue() error {
 		if err != nil {
 			return err
 		}
-		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Retracted != nil || v.Overdue {
+		if audit.OwedDutyClass(&v) != hotline.DutyReply || v.Retracted != nil || v.Overdue {
 			continue
 		}
 		left := leaversOf(whole, &v)
-		if left == nil && (v.Outcome != judge.Running || v.Due <= last) {
+		if left == nil && (v.Outcome != audit.Running || v.Due <= last) {
 			continue
 		}
 		key := owedReply{v.Subject, v.Party}

@@ -7,9 +7,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 const (
@@ -44,8 +43,8 @@ type findingKey struct {
 // conductCounter collects the findings of a report.
 type conductCounter struct {
 	Conduct
-	report    *judge.Report
-	selection judge.Selection
+	report    *audit.Report
+	selection audit.Selection
 	outages   outages
 	logEnds   map[logID]hotline.Time
 	findings  map[hotline.Party]map[findingKey]*Finding
@@ -57,7 +56,7 @@ type conductCounter struct {
 }
 
 // NewConduct concludes, party by party, what the report selects.
-func NewConduct(r *judge.Report) (*Conduct, error) {
+func NewConduct(r *audit.Report) (*Conduct, error) {
 	all, err := findOutages(r)
 	if err != nil {
 		return nil, err
@@ -65,12 +64,12 @@ func NewConduct(r *judge.Report) (*Conduct, error) {
 	return countConduct(r, all)
 }
 
-func countConduct(r *judge.Report, all outages) (*Conduct, error) {
+func countConduct(r *audit.Report, all outages) (*Conduct, error) {
 	c := &conductCounter{report: r, selection: r.Selection(), outages: all, logEnds: endsOfLogs(r),
 		findings:  map[hotline.Party]map[findingKey]*Finding{},
 		concerned: map[hotline.Party]bool{}, waitedOut: map[*outage]bool{}, unanswered: map[owedReply][]*Finding{}}
 	// Exports of one case are complete without the parties that have no part in it.
-	if len(r.Logs) > 0 && !slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Case != r.Logs[0].Case }) {
+	if len(r.Logs) > 0 && !slices.ContainsFunc(r.Logs, func(l audit.Log) bool { return l.Case != r.Logs[0].Case }) {
 		c.selection.Case, c.OneCase = cmp.Or(c.selection.Case, r.Logs[0].Case), r.Logs[0].Case != ""
 	}
 	for _, count := range []func() error{c.countDuties, c.countActs, c.countAttacks, c.countRequests,
@@ -132,9 +131,9 @@ func (c *conductCounter) countDuties() error {
 		switch column := ColumnOf(&v); {
 		case err != nil:
 			return err
-		case v.Role == judge.Clock && column.Missed():
+		case v.Role == audit.Clock && column.Missed():
 			c.countExpiredTimer(&v)
-		case v.Role == judge.Clock:
+		case v.Role == audit.Clock:
 		case column.Missed() && (v.Overdue || v.Retracted == nil):
 			c.countMissedDeadline(&v)
 		default:
@@ -152,18 +151,18 @@ func (c *conductCounter) countDuties() error {
 
 // countByOtherClock says how the waiting party timed a duty while clocks differed, unless it is in
 // time by both, or that party's word is all there is.
-func (c *conductCounter) countByOtherClock(v *judge.Verdict) {
+func (c *conductCounter) countByOtherClock(v *audit.Verdict) {
 	switch other := v.ByOtherClock; {
-	case other == nil || v.Role == judge.Provisional && v.Admitted == nil:
+	case other == nil || v.Role == audit.Provisional && v.Admitted == nil:
 	case other.Overdue:
 		c.add(v.Party, findingKey{code: LateByOther, status: v.Status, duty: v.Duty}, other.Party, v.Case)
-	case v.Overdue && other.Outcome == judge.InTime:
+	case v.Overdue && other.Outcome == audit.InTime:
 		c.add(v.Party, findingKey{code: InTimeByOther, status: v.Status, duty: v.Duty}, other.Party, v.Case)
 	}
 }
 
 func (c *conductCounter) runsOwnProgram(p hotline.Party) bool {
-	return slices.ContainsFunc(c.report.Logs, func(l judge.Log) bool { return l.Party == p && l.OwnProgram })
+	return slices.ContainsFunc(c.report.Logs, func(l audit.Log) bool { return l.Party == p && l.OwnProgram })
 }
 
 // countOwnRejections counts the rejections that no replay has checked. Each spares its party a
@@ -183,12 +182,12 @@ func (c *conductCounter) countOwnRejections() error {
 	return nil
 }
 
-func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
+func (c *conductCounter) countMissedDeadline(v *audit.Verdict) {
 	key, by := findingKey{code: Late, status: v.Status, duty: v.Duty, source: OwnLog}, hotline.Party("")
 	switch {
 	case v.Admitted != nil:
 		key.source, by = OwnSignature, v.Admitted.Log
-	case v.Role == judge.Provisional:
+	case v.Role == audit.Provisional:
 		key.source, by = OthersWord, v.Log
 	case v.Computed:
 		key.source = Computed
@@ -196,7 +195,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	switch {
 	case v.Automatic:
 		key.code = Automatic
-	case judge.LeftUndone(v):
+	case audit.LeftUndone(v):
 		key.code = NotDone
 	}
 	f := c.add(v.Party, key, by, v.Case)
@@ -207,7 +206,7 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	}
 	f.addAfterLeaving(leaversOf(c.report, v))
 	f.addAfterLoss(c.report.LostLogsBefore(v))
-	if judge.OwedDutyClass(v) == hotline.DutyAcknowledge {
+	if audit.OwedDutyClass(v) == hotline.DutyAcknowledge {
 		if f.Senders = withParty(f.Senders, v.Peer); v.Case == "" {
 			noteCase(&f.Statements, &f.MoreStatements, v.Statement)
 		}
@@ -216,10 +215,10 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 
 // countExpiredTimer counts a timer that ran out. A late delivery goes into the section of its
 // addressee only if nobody reached that party, or if the exports cannot tell.
-func (c *conductCounter) countExpiredTimer(v *judge.Verdict) {
+func (c *conductCounter) countExpiredTimer(v *audit.Verdict) {
 	c.Timers++
 	until := cmp.Or(v.Ended, v.Due)
-	if v.Outcome == judge.NotDone {
+	if v.Outcome == audit.NotDone {
 		until = max(until, c.logEnds[logID{v.Log, v.Generation}])
 	}
 	if v.Class != hotline.DutyDeliver || v.Status == hotline.Test.String() {
@@ -261,12 +260,12 @@ func (c *conductCounter) countOutages() {
 	}
 }
 
-var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.AssessedBelow: Below,
-	judge.OnlyInterim: OnlyInterim, judge.RetractedAlert: RetractedAlert, judge.RetractedOther: Retracted,
-	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
-	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending,
-	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain, judge.WarningRejected: RejectedWarning,
-	judge.Corrected: RetractedAlert}
+var actCodes = map[audit.ActKind]FindingCode{audit.Warned: Warned, audit.AssessedBelow: Below,
+	audit.OnlyInterim: OnlyInterim, audit.RetractedAlert: RetractedAlert, audit.RetractedOther: Retracted,
+	audit.Suspended: Suspended, audit.Objected: Objected, audit.Undelivered: Undelivered,
+	audit.Denied: Denied, audit.DenialRetracted: RefusalRetracted, audit.OnlyPending: Pending,
+	audit.WarnedUnreadably: Unreadable, audit.WarnedAgain: WarnedAgain, audit.WarningRejected: RejectedWarning,
+	audit.Corrected: RetractedAlert}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -292,7 +291,7 @@ func (c *conductCounter) countActs() error {
 			a.To = "" // counted once for all its addressees
 		}
 		f := c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
-		if a.Kind == judge.Corrected {
+		if a.Kind == audit.Corrected {
 			f.Replaced++
 		}
 	}
@@ -301,7 +300,7 @@ func (c *conductCounter) countActs() error {
 
 // countWarning counts every warning as Warned, so that this finding is true when quoted alone, and
 // again under each remark that applies to it.
-func (c *conductCounter) countWarning(a *judge.Act) {
+func (c *conductCounter) countWarning(a *audit.Act) {
 	if a.MostUrgent < a.Precedence {
 		c.addWarning(a, findingKey{code: LessUrgent, precedence: a.Precedence.String(),
 			before: a.MostUrgent.String()})
@@ -323,7 +322,7 @@ func (c *conductCounter) countWarning(a *judge.Act) {
 // trafficBeforeFirstSight returns how long before a warning's first sight the traffic begins that
 // its sender lists in disclosed bodies. Later supplements may hold what it found after the warning,
 // so they do not count.
-func (c *conductCounter) trafficBeforeFirstSight(a *judge.Act) (gap hotline.Time) {
+func (c *conductCounter) trafficBeforeFirstSight(a *audit.Act) (gap hotline.Time) {
 	for _, said := range c.report.DisclosedBodiesOfCase(a.Case) {
 		switch said.Body.(type) {
 		case *hotline.Detection, *hotline.Assessment, *hotline.Alert:
@@ -363,7 +362,7 @@ func (c *conductCounter) askerOfAdoptedInquiry(inCase string) hotline.Party {
 func (c *conductCounter) countRequests() error { return c.report.Trails(c.countRequest) }
 
 // countRequest counts a request, and those by which the asked party passed it on.
-func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.RequestState) {
+func (c *conductCounter) countRequest(s *audit.RequestState, further []*audit.RequestState) {
 	// A refusal is the party's own unless it may come from further along the trail.
 	whole := showsWholeTrail(c.report, s.Asked, s.Answered)
 	refused, onTrail := s.Result == hotline.ResultRefused, s.LedOn && !whole
@@ -397,7 +396,7 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 	}
 }
 
-func noteGround(f *Finding, s *judge.RequestState) {
+func noteGround(f *Finding, s *audit.RequestState) {
 	g := GroundOf(s)
 	if s.Result == hotline.ResultRefused && len(f.grounds) < maxFindingGrounds && !slices.Contains(f.grounds, g) {
 		f.grounds = append(f.grounds, g)
@@ -406,15 +405,15 @@ func noteGround(f *Finding, s *judge.RequestState) {
 
 // showsWholeTrail reports whether the exports show all that the asked party did about a request. Only
 // a whole log shows that its party asked nobody, or that nobody refused it.
-func showsWholeTrail(r *judge.Report, asked hotline.Party, answered hotline.Time) bool {
-	return slices.ContainsFunc(r.Logs, func(l judge.Log) bool {
+func showsWholeTrail(r *audit.Report, asked hotline.Party, answered hotline.Time) bool {
+	return slices.ContainsFunc(r.Logs, func(l audit.Log) bool {
 		return l.Party == asked && l.Kind == export.Full && l.Last >= answered
 	})
 }
 
 // isPreservedBriefly reports whether logs are called preserved, but by the newest disclosed reply
 // that gives a time, only for less than shortPreservation.
-func (c *conductCounter) isPreservedBriefly(s *judge.RequestState) bool {
+func (c *conductCounter) isPreservedBriefly(s *audit.RequestState) bool {
 	if s.Request != hotline.RequestPreserve || s.Result != hotline.ResultDone {
 		return false
 	}
@@ -461,7 +460,7 @@ func (c *conductCounter) countBrokenRules() {
 	}
 	for _, o := range c.report.Observations {
 		switch {
-		case o.Class != judge.Protocol:
+		case o.Class != audit.Protocol:
 		case o.Other == "" && o.KeyNamedIn != 0:
 			f := c.add(o.Party, findingKey{code: Broken, keyNamedIn: o.KeyNamedIn}, "", "")
 			f.Versions, f.Others = []uint64{o.KeyNamedIn}, c.report.KeyNamers(&o)
@@ -508,7 +507,7 @@ func (c *conductCounter) countExports() error {
 			StaleExport:   isStale(r, p, c.selection.Until),
 			OwnProgram:    c.runsOwnProgram(p),
 			PartialExport: gaps.partial,
-			NotJudged:     slices.Contains(r.AllCaveats(), judge.Caveat{Question: judge.Undecided, Party: p}),
+			NotJudged:     slices.Contains(r.AllCaveats(), audit.Caveat{Question: audit.Undecided, Party: p}),
 		} {
 			if holds {
 				c.add(p, findingKey{code: code}, "", "")
@@ -519,7 +518,7 @@ func (c *conductCounter) countExports() error {
 }
 
 // reachOfExports returns how far the given exports of each party reach.
-func reachOfExports(r *judge.Report) []Reach {
+func reachOfExports(r *audit.Report) []Reach {
 	list, versions := []Reach{}, r.ConventionVersions()
 	var generation uint64
 	for _, l := range r.Logs { // ordered by party and generation
@@ -533,10 +532,10 @@ func reachOfExports(r *judge.Report) []Reach {
 			x.Entries, x.Until, x.Partial, generation = 0, "", !full, l.Generation
 		}
 		if full || x.Partial {
-			x.Entries, x.Until = max(x.Entries, l.Size), max(x.Until, human.FormatSecond(l.Last))
+			x.Entries, x.Until = max(x.Entries, l.Size), max(x.Until, audit.FormatSecond(l.Last))
 		}
 		if !full {
-			x.PartUntil = max(x.PartUntil, human.FormatSecond(l.Last))
+			x.PartUntil = max(x.PartUntil, audit.FormatSecond(l.Last))
 		}
 	}
 	for i := range list {
@@ -553,7 +552,7 @@ func reachOfExports(r *judge.Report) []Reach {
 
 // isStale reports whether other exports prove that p's exports lack entries from before until,
 // which is 0 for no limit.
-func isStale(r *judge.Report, p hotline.Party, until hotline.Time) bool {
+func isStale(r *audit.Report, p hotline.Party, until hotline.Time) bool {
 	_, last := r.TimeSpan()
 	u, until := r.Unshown(p), cmp.Or(until, hotline.LastTime)
 	return u.Business != 0 && u.Business < until || u.Any != 0 && u.Any+staleAfter < min(last, until)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // A party that has lost its log rejects the replies in its earlier cases, and lets their deadlines
@@ -19,7 +19,7 @@ type RejectedCount struct {
 }
 
 // addRejected notes whether a request without an outcome lacks it only because it was rejected.
-func (f *Finding) addRejected(s *judge.RequestState) {
+func (f *Finding) addRejected(s *audit.RequestState) {
 	if s.Rejected.Reason == "" {
 		f.leftWaiting = withParty(f.leftWaiting, s.Asker)
 		return

@@ -1,12 +1,12 @@
 package tally
 
-import "example.org/hotline/hotline/audit/judge"
+import "example.org/hotline/hotline/audit"
 
 // addWarning counts a finding about a warning, and notes whether that has a receipt.
-func (c *conductCounter) addWarning(a *judge.Act, key findingKey) *Finding {
+func (c *conductCounter) addWarning(a *audit.Act, key findingKey) *Finding {
 	key.status = a.Status
 	f := c.add(a.Party, key, a.To, a.Case)
-	if a.Receipts == judge.NoReceipt {
+	if a.Receipts == audit.NoReceipt {
 		f.NoReceipt++
 		f.NoReceiptFrom = withParty(f.NoReceiptFrom, a.To)
 	} else {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 type logID struct {
@@ -13,7 +13,7 @@ type logID struct {
 }
 
 // endsOfLogs returns the time of the last entry that is shown of each log.
-func endsOfLogs(r *judge.Report) map[logID]hotline.Time {
+func endsOfLogs(r *audit.Report) map[logID]hotline.Time {
 	ends := map[logID]hotline.Time{}
 	for _, l := range r.Logs {
 		ends[logID{l.Party, l.Generation}] = max(ends[logID{l.Party, l.Generation}], l.Last)
@@ -31,7 +31,7 @@ type logGaps struct {
 }
 
 // findLogGaps returns the gaps in p's log that touch a selection.
-func findLogGaps(r *judge.Report, p hotline.Party, s judge.Selection) (gaps logGaps) {
+func findLogGaps(r *audit.Report, p hotline.Party, s audit.Selection) (gaps logGaps) {
 	newest, begun := r.NewestGeneration(p)
 	var generation uint64      // the last one that is shown
 	var until hotline.Time     // the time of its last entry
@@ -52,7 +52,7 @@ func findLogGaps(r *judge.Report, p hotline.Party, s judge.Selection) (gaps logG
 		if newest > 1 && s.Overlaps(min(until, begun), max(until, begun)) {
 			gaps.lost += newest - max(generation, 1)
 		}
-		given := slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Party == p })
+		given := slices.ContainsFunc(r.Logs, func(l audit.Log) bool { return l.Party == p })
 		gaps.partial = gaps.partial || given && s.Overlaps(until, hotline.LastTime)
 	}
 	return gaps
@@ -60,7 +60,7 @@ func findLogGaps(r *judge.Report, p hotline.Party, s judge.Selection) (gaps logG
 
 // sinceCaseWasOpened limits a selection to the time in which its case existed, if the exports show
 // the statement that opened it.
-func sinceCaseWasOpened(r *judge.Report, s judge.Selection) (judge.Selection, error) {
+func sinceCaseWasOpened(r *audit.Report, s audit.Selection) (audit.Selection, error) {
 	if s.Case == "" {
 		return s, nil
 	}

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/internal/spill"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // One dead line is nobody's. A party is unreachable only if at least two others fail to reach it,
@@ -48,11 +48,11 @@ func (all outages) around(p hotline.Party, first, last hotline.Time) *outage {
 
 // mayHideOutage reports whether more logs could prove that nobody reached addressee while sender
 // failed to. That takes the whole logs of the sender and of a third party, if there is one.
-func mayHideOutage(r *judge.Report, sender, addressee hotline.Party) bool {
+func mayHideOutage(r *audit.Report, sender, addressee hotline.Party) bool {
 	isWhole := func(p hotline.Party) bool {
-		return slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Party == p && l.Kind == export.Full })
+		return slices.ContainsFunc(r.Logs, func(l audit.Log) bool { return l.Party == p && l.Kind == export.Full })
 	}
-	if !slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Party == addressee }) {
+	if !slices.ContainsFunc(r.Logs, func(l audit.Log) bool { return l.Party == addressee }) {
 		return false // its section already says that its log is missing
 	}
 	hasThird := false
@@ -78,17 +78,17 @@ type attempt struct {
 
 // attemptsOf returns what a timer for a delivery or a line test says. logEnds is the time of the
 // last entry of its log.
-func attemptsOf(v *judge.Verdict, logEnds hotline.Time) (list []attempt) {
+func attemptsOf(v *audit.Verdict, logEnds hotline.Time) (list []attempt) {
 	a := attempt{From: v.Log, To: v.Peer, Time: v.Opened}
-	done := v.Outcome == judge.InTime || v.Outcome == judge.DoneLate
+	done := v.Outcome == audit.InTime || v.Outcome == audit.DoneLate
 	switch {
 	case v.Class != hotline.DutyDeliver && v.Class != hotline.DutyLineReply:
 		return nil
-	case v.Class == hotline.DutyLineReply && v.Outcome == judge.NotDone:
+	case v.Class == hotline.DutyLineReply && v.Outcome == audit.NotDone:
 		a.FailedUntil = v.Due
 	case done:
 		list, a.FailedUntil = append(list, attempt{From: v.Log, To: v.Peer, Time: v.Ended}), v.Ended
-	case v.Outcome == judge.NotDone || v.Outcome == judge.Running:
+	case v.Outcome == audit.NotDone || v.Outcome == audit.Running:
 		a.FailedUntil = logEnds
 	}
 	if v.Overdue && a.FailedUntil > 0 || a.FailedUntil-v.Opened >= slowDelivery {
@@ -98,8 +98,8 @@ func attemptsOf(v *judge.Verdict, logEnds hotline.Time) (list []attempt) {
 }
 
 // findOutages returns the outages in the whole report, whatever it selects.
-func findOutages(r *judge.Report) (outages, error) {
-	whole, err := r.Selected(judge.Selection{})
+func findOutages(r *audit.Report) (outages, error) {
+	whole, err := r.Selected(audit.Selection{})
 	if err != nil {
 		return nil, err
 	}

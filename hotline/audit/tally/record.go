@@ -2,22 +2,22 @@ package tally
 
 import (
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // NewRecord summarizes a party's conduct in a period, as evidence for a question about its missed
 // deadlines (SPEC §4.36): its ACTUAL duties that were due, and the requests that it got. If there
 // are too many duties for the size limit, the period's start moves later.
-func NewRecord(r *judge.Report, p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
+func NewRecord(r *audit.Report, p hotline.Party, from, until hotline.Time) (*hotline.Record, error) {
 	list := &hotline.Record{From: from, Until: until, Duties: []hotline.Recorded{}}
 	for v, err := range r.Verdicts() {
 		if err != nil {
 			return nil, err
 		}
-		done := v.Outcome == judge.InTime || v.Outcome == judge.DoneLate
-		duty := judge.OwedDutyClass(&v)
+		done := v.Outcome == audit.InTime || v.Outcome == audit.DoneLate
+		duty := audit.OwedDutyClass(&v)
 		if v.Party != p || v.Status != hotline.Actual.String() || v.Due < from || v.Due >= until ||
-			!done && !v.Overdue && v.Outcome != judge.NotDone || !duty.Recorded() {
+			!done && !v.Overdue && v.Outcome != audit.NotDone || !duty.Recorded() {
 			continue
 		}
 		d := hotline.Recorded{Duty: duty, Subject: v.Subject, Due: v.Due, Reason: v.Reason}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // ClaimsNote warns that nobody has verified the outcomes. It is printed with every count of
@@ -55,7 +55,7 @@ func (g *RequestCount) Numbers() []uint64 {
 
 // CountRequests counts the requests of inquiries issued in [from, until), in at most maxRows rows.
 // It returns nil if there are none.
-func CountRequests(r *judge.Report, from, until hotline.Time, maxRows uint64) (*Requests, error) {
+func CountRequests(r *audit.Report, from, until hotline.Time, maxRows uint64) (*Requests, error) {
 	out, groups := &Requests{Note: ClaimsNote}, Groups[RequestCount]{limit: maxRows}
 	for s, err := range r.RequestStates() {
 		if err != nil {
@@ -82,7 +82,7 @@ func CountRequests(r *judge.Report, from, until hotline.Time, maxRows uint64) (*
 	return out, nil
 }
 
-func (g *RequestCount) add(s *judge.RequestState) {
+func (g *RequestCount) add(s *audit.RequestState) {
 	g.Count++
 	results := [...]*uint64{&g.NoOutcome, hotline.ResultDone: &g.Done, hotline.ResultNotFound: &g.NotFound,
 		hotline.ResultNotOurs: &g.NotOurs, hotline.ResultLeadsOn: &g.LeadsOn, hotline.ResultRefused: &g.Refused}
@@ -118,7 +118,7 @@ func (r *Requests) OmittedRequests() uint64 {
 
 // CountRequestsToParty counts the ACTUAL requests to a party in [from, until), for the record of
 // its conduct that comes with a question (SPEC §4.36).
-func CountRequestsToParty(r *judge.Report, p hotline.Party,
+func CountRequestsToParty(r *audit.Report, p hotline.Party,
 	from, until hotline.Time) ([]hotline.RequestCountRow, error) {
 	// There are at most 72 combinations of request, result and confirmation, so GetOrAdd never
 	// returns nil here.

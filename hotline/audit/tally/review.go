@@ -5,9 +5,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/percentile"
 )
 
@@ -154,15 +153,15 @@ type reviewCounter struct {
 }
 
 // NewReviewCounter returns a counter for the duties with a deadline in [from, until).
-func NewReviewCounter(r *judge.Report, from, until hotline.Time) (*reviewCounter, error) {
+func NewReviewCounter(r *audit.Report, from, until hotline.Time) (*reviewCounter, error) {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
 		delays: percentile.NewDelays(r.TempDir()), whole: map[hotline.Party]bool{},
-		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.FormatDay(from), To: human.FormatDay(until),
+		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: audit.FormatDay(from), To: audit.FormatDay(until),
 			Parties: logCoverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
 	}
-	period, err := r.Selected(judge.Selection{From: from, Until: until})
+	period, err := r.Selected(audit.Selection{From: from, Until: until})
 	if err != nil {
 		return nil, err
 	}
@@ -199,17 +198,17 @@ func dutiesWithoutArticle(articles []Article) []hotline.Duty {
 }
 
 // Add counts a duty, unless it is outside the period or not one of ReviewDuties.
-func (c *reviewCounter) Add(v *judge.Verdict) error {
-	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.OwedDutyClass(v)) {
+func (c *reviewCounter) Add(v *audit.Verdict) error {
+	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, audit.OwedDutyClass(v)) {
 		return nil
 	}
-	key := reviewKey{judge.OwedDutyClass(v), v.Status, v.Party, v.Peer, v.Log}
+	key := reviewKey{audit.OwedDutyClass(v), v.Status, v.Party, v.Peer, v.Log}
 	if v.Class == hotline.DutyLineReply {
 		// the party that sent the line test times this duty, but its peer owes the reply
 		key.party, key.peer = v.Peer, v.Party
 		if o := c.outages.around(v.Party, v.Opened, v.Due); v.Overdue && o != nil && o.proven {
 			// Nobody reached the tester at the time, so its log shows nothing about its peer.
-			v.Outcome, v.Overdue = judge.Hidden, false
+			v.Outcome, v.Overdue = audit.Hidden, false
 		}
 	}
 	g, n := c.keys.GetOrAdd(key)
@@ -222,14 +221,14 @@ func (c *reviewCounter) Add(v *judge.Verdict) error {
 			&ReviewCount{Duty: key.duty.String(), Status: key.status, Party: key.party, Peer: key.peer, Log: key.log})
 	}
 	c.counts[n].add(v, c.whole[v.Log])
-	if v.Outcome == judge.DoneLate && !v.Automatic {
+	if v.Outcome == audit.DoneLate && !v.Automatic {
 		return c.delays.Add(n, v.Late)
 	}
 	return nil
 }
 
 // add counts a duty. logCoversPeriod means that the log shows every entry of the period.
-func (g *ReviewCount) add(v *judge.Verdict, logCoversPeriod bool) {
+func (g *ReviewCount) add(v *audit.Verdict, logCoversPeriod bool) {
 	g.Owed++
 	column := ColumnOf(v)
 	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
@@ -242,7 +241,7 @@ func (g *ReviewCount) add(v *judge.Verdict, logCoversPeriod bool) {
 			g.Reasons = map[hotline.Code]uint64{}
 		}
 		g.Reasons[v.Reason]++
-	case v.Role == judge.Owed && logCoversPeriod && (v.Overdue || v.Retracted == nil):
+	case v.Role == audit.Owed && logCoversPeriod && (v.Overdue || v.Retracted == nil):
 		g.NoReason++
 	}
 	if !v.Overdue && v.Awaited != nil && v.Awaited.Differs {
@@ -299,7 +298,7 @@ func (c *reviewCounter) buildArticleReview(a Article, parties []Coverage) Articl
 
 // logCoverageByParty returns the parties that the convention names in a period, each with the shown
 // part of its log.
-func logCoverageByParty(r *judge.Report, from, until hotline.Time) (list []Coverage) {
+func logCoverageByParty(r *audit.Report, from, until hotline.Time) (list []Coverage) {
 	var parties []hotline.Party
 	conventions := r.ConventionVersions()
 	for i, c := range conventions {
@@ -315,7 +314,7 @@ func logCoverageByParty(r *judge.Report, from, until hotline.Time) (list []Cover
 }
 
 // partyCoverage returns the part of a party's log that the exports show for a period.
-func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) Coverage {
+func partyCoverage(r *audit.Report, p hotline.Party, from, until hotline.Time) Coverage {
 	c := Coverage{Party: p, Shown: ShownNothing, Stale: isStale(r, p, until)}
 	var begins, ends bool
 	var last, lastFull hotline.Time
@@ -332,22 +331,22 @@ func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) C
 			c.With = append(c.With, l.With)
 		}
 	}
-	lost := findLogGaps(r, p, judge.Selection{From: from, Until: until}).lost > 0
-	broken := lost || slices.ContainsFunc(r.AllCaveats(), func(l judge.Caveat) bool {
-		return l.Party == p && l.Question == judge.Undecided
+	lost := findLogGaps(r, p, audit.Selection{From: from, Until: until}).lost > 0
+	broken := lost || slices.ContainsFunc(r.AllCaveats(), func(l audit.Caveat) bool {
+		return l.Party == p && l.Question == audit.Undecided
 	})
 	if begins && ends && !broken {
 		return Coverage{Party: p, Shown: ShownWhole}
 	}
 	if last < until {
-		c.Until, c.SoFar = human.FormatDay(last), begins && !broken && lastFull == last && last >= from
+		c.Until, c.SoFar = audit.FormatDay(last), begins && !broken && lastFull == last && last >= from
 	}
 	return c
 }
 
 // NewReview counts the duties with a deadline in [from, until). Duties that no article names are
 // counted in a last article without a name.
-func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*Review, error) {
+func NewReview(r *audit.Report, articles []Article, from, until hotline.Time) (*Review, error) {
 	c, err := NewReviewCounter(r, from, until)
 	if err != nil {
 		return nil, err

@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 )
 
 // statusPart is the part of a list with one status. Each part has its own table, so that no
@@ -70,13 +69,13 @@ func (g *ReviewCount) Percent() string {
 	if g.OnTimePermille == nil {
 		return ""
 	}
-	return human.FormatPermille(*g.OnTimePermille)
+	return audit.FormatPermille(*g.OnTimePermille)
 }
 
 // Name returns the duty's name for display, marked as provisional if only the waiting party's log
 // shows it.
 func (d *DutyCount) Name() string {
-	if d.Role == judge.Provisional {
+	if d.Role == audit.Provisional {
 		return d.Duty + " (provisional)"
 	}
 	return d.Duty
@@ -87,7 +86,7 @@ func (f *Figures) Tail() string {
 	if f.Percentile95 == nil {
 		return "-"
 	}
-	return human.FormatDuration(*f.Percentile95)
+	return audit.FormatDuration(*f.Percentile95)
 }
 
 // Words formats the share of answered line tests as a percentage, or returns "-" if there is none.
@@ -95,7 +94,7 @@ func (l *LineCount) Words() string {
 	if l.Availability == nil {
 		return "-"
 	}
-	return human.FormatPermille(*l.Availability)
+	return audit.FormatPermille(*l.Availability)
 }
 
 // StatusPart lets other packages name statusPart. That type keeps its unexported name because the

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/casefile"
 )
 
@@ -45,7 +45,7 @@ const (
 )
 
 // CountStandings returns a table for each status that occurs, and at least one.
-func CountStandings(r *judge.Report, c *Conduct) (list []Standings, _ error) {
+func CountStandings(r *audit.Report, c *Conduct) (list []Standings, _ error) {
 	tables := map[string]map[hotline.Party]*Standing{}
 	add := func(status string, p hotline.Party, column int, n uint64) {
 		if status = cmp.Or(status, hotline.Actual.String()); tables[status] == nil {
@@ -109,7 +109,7 @@ func columnOfFinding(f *Finding) (column int, ok bool) {
 	return standingWarnings, f.Code == Warned
 }
 
-func columnsOfRequest(a *judge.Attack) []int {
+func columnsOfRequest(a *audit.Attack) []int {
 	if !a.Requested() {
 		return nil
 	}

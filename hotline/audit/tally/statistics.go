@@ -6,9 +6,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/percentile"
 )
 
@@ -56,8 +55,8 @@ type LogCount struct {
 type ObservationCount struct {
 	Party  hotline.Party `json:"party"`
 	Other  hotline.Party `json:"other,omitempty"`
-	Class  judge.Class   `json:"class"`
-	Code   judge.Code    `json:"code"`
+	Class  audit.Class   `json:"class"`
+	Code   audit.Code    `json:"code"`
 	Status string        `json:"status,omitempty"`
 	Count  uint64        `json:"count"`
 }
@@ -78,7 +77,7 @@ type StatementCount struct {
 type DutyCount struct {
 	Party      hotline.Party `json:"party"`
 	Duty       string        `json:"duty"`
-	Role       judge.Role    `json:"role"`
+	Role       audit.Role    `json:"role"`
 	Status     string        `json:"status,omitempty"`
 	Precedence string        `json:"precedence,omitempty"`
 	Count      uint64        `json:"count"`
@@ -123,7 +122,7 @@ type LineCount struct {
 
 // NewStatistics counts the events of the report. Delays are sorted in temporary files, so memory
 // does not grow with the logs.
-func NewStatistics(r *judge.Report) (s *Statistics, err error) {
+func NewStatistics(r *audit.Report) (s *Statistics, err error) {
 	s = &Statistics{Logs: []LogCount{}, Observations: countObservations(r), More: r.MoreProtocol + r.MoreTerms}
 	for _, l := range r.Logs {
 		n := len(l.Outside)
@@ -140,8 +139,8 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 	} else {
 		first, last = cmp.Or(period.From, period.Until-1), cmp.Or(period.Until, period.From+1)-1
 	}
-	s.From, s.To = human.FormatDay(first), human.FormatDay(last)
-	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, addLineTestCounts} {
+	s.From, s.To = audit.FormatDay(first), audit.FormatDay(last)
+	for _, count := range []func(*audit.Report, *Statistics) error{countStatements, countDuties, addLineTestCounts} {
 		if err := count(r, s); err != nil {
 			return nil, err
 		}
@@ -157,7 +156,7 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 	return s, nil
 }
 
-func countObservations(r *judge.Report) []ObservationCount {
+func countObservations(r *audit.Report) []ObservationCount {
 	groups := Groups[ObservationCount]{}
 	for i := range r.Observations {
 		o := &r.Observations[i]
@@ -172,7 +171,7 @@ func countObservations(r *judge.Report) []ObservationCount {
 	})
 }
 
-func countStatements(r *judge.Report, s *Statistics) error {
+func countStatements(r *audit.Report, s *Statistics) error {
 	groups := Groups[StatementCount]{}
 	for v, err := range r.Statements() {
 		if err != nil {
@@ -199,14 +198,14 @@ func countStatements(r *judge.Report, s *Statistics) error {
 	return nil
 }
 
-func countDuties(r *judge.Report, s *Statistics) error {
+func countDuties(r *audit.Report, s *Statistics) error {
 	delays := percentile.NewDelays(r.TempDir())
 	groups := Groups[DutyCount]{}
 	for v, err := range r.Verdicts() {
 		if err != nil {
 			return err
 		}
-		if v.Role == judge.Clock {
+		if v.Role == audit.Clock {
 			continue // timers are no duties of officers; line tests have their own table
 		}
 		g, n := groups.GetOrAdd(DutyCount{Party: v.Party, Duty: v.Duty, Role: v.Role, Status: v.Status,
@@ -216,7 +215,7 @@ func countDuties(r *judge.Report, s *Statistics) error {
 			continue
 		}
 		g.add(&v)
-		if (v.Outcome == judge.InTime || v.Outcome == judge.DoneLate) && v.Opened != 0 && v.Ended >= v.Opened {
+		if (v.Outcome == audit.InTime || v.Outcome == audit.DoneLate) && v.Opened != 0 && v.Ended >= v.Opened {
 			if err := delays.Add(n, v.Ended-v.Opened); err != nil {
 				return err
 			}
@@ -238,14 +237,14 @@ func countDuties(r *judge.Report, s *Statistics) error {
 	return err
 }
 
-func (g *DutyCount) add(v *judge.Verdict) {
+func (g *DutyCount) add(v *audit.Verdict) {
 	g.Count++
 	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
 		columnRunning: &g.Running, columnCancelled: &g.Other, columnNotShown: &g.Other}
 	*cells[ColumnOf(v)]++
 }
 
-func addLineTestCounts(r *judge.Report, s *Statistics) error {
+func addLineTestCounts(r *audit.Report, s *Statistics) error {
 	groups := Groups[LineCount]{}
 	for v, err := range r.LineTests() {
 		if err != nil {

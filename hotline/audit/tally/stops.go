@@ -4,8 +4,7 @@ import (
 	"cmp"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/percentile"
 	"example.org/hotline/hotline/casefile"
 )
@@ -115,7 +114,7 @@ func (c StopCount) Numbers() [len(StopColumns)]uint64 {
 }
 
 // countStops returns a row for each of the parties, in their order.
-func countStops(r *judge.Report, covered []Coverage, from, until hotline.Time) (*Stops, error) {
+func countStops(r *audit.Report, covered []Coverage, from, until hotline.Time) (*Stops, error) {
 	var parties []hotline.Party
 	for _, c := range covered {
 		parties = append(parties, c.Party)
@@ -123,7 +122,7 @@ func countStops(r *judge.Report, covered []Coverage, from, until hotline.Time) (
 	before := startOfPeriodBefore(from, until)
 	var periods [2]*Stops
 	// An Until of 0 would select everything.
-	for i, period := range []judge.Selection{{From: from, Until: until}, {From: before, Until: max(from, 1)}} {
+	for i, period := range []audit.Selection{{From: from, Until: until}, {From: before, Until: max(from, 1)}} {
 		view, err := r.Selected(period)
 		if err != nil {
 			return nil, err
@@ -133,7 +132,7 @@ func countStops(r *judge.Report, covered []Coverage, from, until hotline.Time) (
 		}
 	}
 	s := periods[0]
-	s.BeforeFrom = human.FormatDay(before)
+	s.BeforeFrom = audit.FormatDay(before)
 	for i, earlier := range periods[1].Parties {
 		s.Parties[i].Before = earlier.Period
 	}
@@ -151,7 +150,7 @@ func startOfPeriodBefore(from, until hotline.Time) hotline.Time {
 }
 
 // CountSelectedStops counts what a report selects, without a period before.
-func CountSelectedStops(r *judge.Report, parties []hotline.Party) (*Stops, error) {
+func CountSelectedStops(r *audit.Report, parties []hotline.Party) (*Stops, error) {
 	s := &Stops{Parties: make([]PartyStops, len(parties)), Bars: map[hotline.Party][]BarPart{}}
 	rowOf := map[hotline.Party]int{}
 	for i, p := range parties {
@@ -216,19 +215,19 @@ func CountSelectedStops(r *judge.Report, parties []hotline.Party) (*Stops, error
 	})
 }
 
-func (c *StopCount) addOpening(a *judge.Attack) {
+func (c *StopCount) addOpening(a *audit.Attack) {
 	switch {
-	case a.Opening == judge.WarnedFirst && (a.Asked || a.Says != 0):
+	case a.Opening == audit.WarnedFirst && (a.Asked || a.Says != 0):
 		c.WarnedAndSeen++
 		if a.NoReceipt {
 			c.SeenNoReceipt++
 		}
-	case a.Opening == judge.WarnedFirst:
+	case a.Opening == audit.WarnedFirst:
 		c.WarnedNoWord++
 		if a.NoReceipt {
 			c.NoWordNoReceipt++
 		}
-	case a.Opening != judge.AskedFirst || !a.Request.Stands:
+	case a.Opening != audit.AskedFirst || !a.Request.Stands:
 	case a.PassedOn || cannotTell(a):
 		c.AskedOnTrail++
 	default:
@@ -242,7 +241,7 @@ func (c *StopCount) addOpening(a *judge.Attack) {
 	}
 }
 
-func (c *StopCount) add(a *judge.Attack, end hotline.Time) {
+func (c *StopCount) add(a *audit.Attack, end hotline.Time) {
 	if a.Request.Open() {
 		c.NotEnded++
 		c.OldestOpen = max(c.OldestOpen, end-a.Request.Since)

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/internal/spill"
-	"example.org/hotline/hotline/audit/judge"
 )
 
 // A state can answer a victim's request by warning that victim in a case of its own. In that case
@@ -32,14 +32,14 @@ func newLateWarnings(tempDir string) lateWarnings {
 }
 
 // add takes any attack. A warning of an earlier period counts for nothing, but uses up its request.
-func (l lateWarnings) add(a *judge.Attack, counted bool) error {
+func (l lateWarnings) add(a *audit.Attack, counted bool) error {
 	for _, open := range a.OpenRequests {
 		err := l.rows.Add(&openingRow{Victim: a.Victim, To: a.To, Time: open.From, OpenUntil: open.Until})
 		if err != nil {
 			return err
 		}
 	}
-	if a.Opening != judge.WarnedFirst {
+	if a.Opening != audit.WarnedFirst {
 		return nil
 	}
 	return l.rows.Add(&openingRow{Victim: a.Victim, To: a.To, Time: a.OpenedAt, Counted: counted})

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/judge"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
@@ -65,7 +65,7 @@ func TestReadersOfACaseAgree(t *testing.T) {
 // overviews holds what tells of all cases at once.
 type overviews struct {
 	status *desk.StatusView
-	audit  *judge.Report
+	audit  *audit.Report
 }
 
 func (c *playedCase) want(what string, got, want any) {
@@ -80,7 +80,7 @@ func (c *playedCase) check(all *overviews) {
 	defer act.End()
 	report, err := c.operator.Reader().CaseReport(ctx, c.id, false)
 	c.must(err)
-	selected, err := all.audit.Selected(judge.Selection{Case: c.id.Key()})
+	selected, err := all.audit.Selected(audit.Selection{Case: c.id.Key()})
 	c.must(err)
 	conduct, err := tally.NewConduct(selected)
 	c.must(err)

@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
@@ -83,7 +83,7 @@ func (p *play) checkAudit() {
 		replies = append(replies, r)
 		return nil
 	}))
-	report, err := auditExport(p, replies).Selected(judge.Selection{Case: p.id.Key()})
+	report, err := auditExport(p, replies).Selected(audit.Selection{Case: p.id.Key()})
 	l.must(err)
 	s, err := tally.NewStatistics(report)
 	l.must(err)
@@ -110,7 +110,7 @@ func (p *play) checkAudit() {
 var openFindings = map[hotline.Confirmation]string{0: "end-unconfirmed", hotline.TrafficContinues: "traffic-continues"}
 
 // auditExport audits the log in a node's replies to a request for its export.
-func auditExport(t testing.TB, replies []*desk.Reply) *judge.Report {
+func auditExport(t testing.TB, replies []*desk.Reply) *audit.Report {
 	must := func(err error) {
 		if err != nil {
 			t.Fatal(err)
@@ -124,7 +124,7 @@ func auditExport(t testing.TB, replies []*desk.Reply) *judge.Report {
 	}
 	dir, last := filepath.Join(t.TempDir(), "export"), replies[len(replies)-1].Export
 	must(export.WriteFullExport(dir, log, last.Checkpoint, last.Cosigned))
-	r, err := judge.Replay(t.Context(), []string{dir}, judge.Options{TempDir: t.TempDir()})
+	r, err := audit.Replay(t.Context(), []string{dir}, audit.Options{TempDir: t.TempDir()})
 	must(err)
 	t.Cleanup(func() { must(r.Close()) })
 	return r

@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/judge"
 	"example.org/hotline/hotline/audit/tally"
 )
 
@@ -30,7 +30,7 @@ func AuditDutyHistory(ctx context.Context, s *cli.Session, party hotline.Party,
 	if _, err := exportLog(ctx, s, dir, new(previousLog), write); err != nil {
 		return nil, err
 	}
-	report, err := judge.Replay(ctx, []string{dir}, judge.Options{Convention: s.Convention().ID, TempDir: tmp})
+	report, err := audit.Replay(ctx, []string{dir}, audit.Options{Convention: s.Convention().ID, TempDir: tmp})
 	if err != nil {
 		return nil, err
 	}
