@@ -21,7 +21,7 @@ var genericHomes = map[string][]string{
 	// The released link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
 	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "ops/node",
 		"ops/node/", "hotline/replica"},
-	"hotline/audit/internal/spill": {"hotline/audit", "hotline/audit/percentile",
+	"hotline/audit/internal/spill": {"hotline/audit", "hotline/audit/tally",
 		"hotline/audit/tally", "hotline/audit"},
 	// Groups has two short methods.
 	"hotline/audit/tally": {"hotline/audit", "hotline/audit/render"},

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/percentile"
 )
 
 // Article is one article of a convention with the duties that the article demands.
@@ -147,7 +146,7 @@ type reviewCounter struct {
 	from, until hotline.Time
 	keys        Groups[reviewKey]
 	counts      []*ReviewCount
-	delays      *percentile.Delays
+	delays      *Delays
 	outages     outages
 	whole       map[hotline.Party]bool // the exports show every entry of the party in the period
 }
@@ -155,7 +154,7 @@ type reviewCounter struct {
 // NewReviewCounter returns a counter for the duties with a deadline in [from, until).
 func NewReviewCounter(r *audit.Report, from, until hotline.Time) (*reviewCounter, error) {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
-		delays: percentile.NewDelays(r.TempDir()), whole: map[hotline.Party]bool{},
+		delays: NewDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: audit.FormatDay(from), To: audit.FormatDay(until),
 			Parties: logCoverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {

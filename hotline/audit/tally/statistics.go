@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/audit/percentile"
 )
 
 // Statistics holds counts and delays over all exports. It holds no text, and names no case,
@@ -199,7 +198,7 @@ func countStatements(r *audit.Report, s *Statistics) error {
 }
 
 func countDuties(r *audit.Report, s *Statistics) error {
-	delays := percentile.NewDelays(r.TempDir())
+	delays := NewDelays(r.TempDir())
 	groups := Groups[DutyCount]{}
 	for v, err := range r.Verdicts() {
 		if err != nil {

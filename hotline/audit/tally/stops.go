@@ -5,7 +5,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
-	"example.org/hotline/hotline/audit/percentile"
 	"example.org/hotline/hotline/casefile"
 )
 
@@ -156,7 +155,7 @@ func CountSelectedStops(r *audit.Report, parties []hotline.Party) (*Stops, error
 	for i, p := range parties {
 		s.Parties[i].Party, rowOf[p] = p, i
 	}
-	delays, late := percentile.NewDelays(r.TempDir()), newLateWarnings(r.TempDir())
+	delays, late := NewDelays(r.TempDir()), newLateWarnings(r.TempDir())
 	_, last := r.TimeSpan()
 	end := min(last, cmp.Or(r.Selection().Until, last))
 	for a, err := range r.AllAttacks() {

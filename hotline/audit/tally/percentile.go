@@ -1,5 +1,5 @@
-// Package percentile computes exact percentiles of more delays than memory can hold.
-package percentile
+// Package tally computes exact percentiles of more delays than memory can hold.
+package tally
 
 import (
 	"cmp"

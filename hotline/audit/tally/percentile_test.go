@@ -1,4 +1,4 @@
-package percentile
+package tally
 
 import (
 	"math/rand/v2"
