@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/lineage"
+	"example.org/hotline/hotline/chain"
 )
 
 // documents holds the convention versions and directories of one log that were verified against
@@ -55,7 +55,7 @@ func (c *documents) add(entry uint64, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	doubt := lineage.LastReplacement(c.conventions, d.Party).Version
+	doubt := chain.LastReplacement(c.conventions, d.Party).Version
 	c.doubts.add(entry, d, doubt)
 	c.recordGenerationEnd(d, doubt)
 	list := c.directories[d.Party]

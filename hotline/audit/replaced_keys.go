@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/lineage"
+	"example.org/hotline/hotline/chain"
 )
 
 // Other parties can amend the convention to name a new root key for a party, and then sign in its
@@ -100,7 +100,7 @@ func (c *crossCheck) doubtOfForkProof(f *hotline.Fork, versions []*hotline.Signe
 	for _, key := range []keys.Public{f.Older.Key, f.Newer.Key} {
 		doubt, listed := c.doubtOfLogKey(f.Party, key)
 		if !listed {
-			doubt = lineage.LastReplacement(versions, f.Party).Version
+			doubt = chain.LastReplacement(versions, f.Party).Version
 		}
 		most = max(most, doubt)
 	}
@@ -140,7 +140,7 @@ func (r *Report) KeyNamers(o *Observation) []hotline.Party {
 		return nil
 	}
 	for _, versions := range r.chains {
-		x := lineage.LastReplacement(versions[:min(o.KeyNamedIn, uint64(len(versions)))], o.Party)
+		x := chain.LastReplacement(versions[:min(o.KeyNamedIn, uint64(len(versions)))], o.Party)
 		if x.Version == o.KeyNamedIn {
 			return x.By
 		}

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/lineage"
+	"example.org/hotline/hotline/chain"
 )
 
 // proofInExport is a proof together with the number of the export in which it was found.
@@ -168,7 +168,7 @@ func (j *logAudit) checkKeyInForce(it *decodedLeaf, c *hotline.Received) {
 	h, number := &f.st.Header, f.sender.Sent.Directory
 	var doubt uint64
 	if d := j.docs.directoryByNumber(h.From, number); d != nil {
-		doubt = lineage.ReplacementOfDirectory(j.docs.conventions, d).Version
+		doubt = chain.ReplacementOfDirectory(j.docs.conventions, d).Version
 	}
 	j.addObservation(withDoubt(NewObservation(KeyNotInForce, h.From, f.place.index,
 		"statement %s, logged at %s, bears the signature of %s, and directory %d of %s says that the key is not in force (%s; the tender is in entry %d of %s)",

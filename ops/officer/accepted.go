@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/lineage"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/ceremony"
@@ -84,7 +83,7 @@ func (s *Session) Update(ctx context.Context) (err error) {
 		text, _ := json.Marshal(newest)
 		_ = keys.Replace(filepath.Join(s.Settings.Home, acceptedFile), text, 0o600)
 	}
-	if lineage.HasReplacement(s.Documents.Conventions) {
+	if chain.HasReplacement(s.Documents.Conventions) {
 		s.noteLongKnownKeys(ctx, err == nil && held.KeepsLog())
 	}
 	return err

@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/lineage"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -58,7 +58,7 @@ func AuthorName(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, 
 // KeyNamers returns the parties whose recent amendment replaced the root key of a statement's
 // sender without a signature by its former key. They could be posing as that sender.
 func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
-	if docs == nil || h == nil || len(h.Authors) == 0 || lineage.LastReplacement(docs.Conventions, h.From).Version == 0 {
+	if docs == nil || h == nil || len(h.Authors) == 0 || chain.LastReplacement(docs.Conventions, h.From).Version == 0 {
 		return nil
 	}
 	directory := docs.Directory(h.From)
@@ -72,7 +72,7 @@ func KeyNamers(docs *ceremony.Documents, h *hotline.Header) []hotline.Party {
 	if directory == nil {
 		return nil
 	}
-	r := lineage.ReplacementOfDirectory(docs.Conventions, directory)
+	r := chain.ReplacementOfDirectory(docs.Conventions, directory)
 	if r.Version <= docs.LongKnown[h.From] {
 		return nil
 	}

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/lineage"
 	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 )
@@ -38,7 +38,7 @@ func (x *rootKeys) read(now hotline.Time) error {
 	x.store.View(func(s *ledger.State) { versions = s.Conventions() })
 	if len(versions) != x.versions {
 		x.versions = len(versions)
-		x.replaced = lineage.HasReplacement(versions)
+		x.replaced = chain.HasReplacement(versions)
 	}
 	if !x.replaced || x.store.Complete() != nil {
 		return nil
@@ -88,7 +88,7 @@ func (x *rootKeys) longKnown(now hotline.Time) map[hotline.Party]uint64 {
 		if now-x.arrived[directoryName{d.Party, d.Number}] < replacedKeyShownFor {
 			continue
 		}
-		if version := lineage.ReplacementOfDirectory(versions, d).Version; version > known[d.Party] {
+		if version := chain.ReplacementOfDirectory(versions, d).Version; version > known[d.Party] {
 			known[d.Party] = version
 		}
 	}

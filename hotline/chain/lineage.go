@@ -1,9 +1,9 @@
-// Package lineage says who named a party's root key.
+// Package chain says who named a party's root key.
 //
 // An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule 16).
 // That lets a party recover from a lost key, but also lets other parties impersonate it. The
 // signatures look the same in both cases, so desks and audits only say who named the key.
-package lineage
+package chain
 
 import (
 	"slices"
