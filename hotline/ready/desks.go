@@ -5,12 +5,11 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/visits"
 )
 
 // mergedVisits returns what all nodes together know about desks, and whether that is complete. It
 // is not while a desk may have connected to a node that keeps no record, or has yet to be heard.
-func (f *Facts) mergedVisits() (all visits.Visits, complete bool) {
+func (f *Facts) mergedVisits() (all Visits, complete bool) {
 	unheard := slices.Clone(f.Voters)
 	complete = true
 	for _, n := range f.Nodes {
@@ -25,21 +24,21 @@ func (f *Facts) mergedVisits() (all visits.Visits, complete bool) {
 }
 
 // listDesks returns when each officer who can act last connected.
-func (c *readinessChecker) listDesks() (list []visits.DeskVisit) {
+func (c *readinessChecker) listDesks() (list []DeskVisit) {
 	if c.Directory == nil || len(c.Nodes) == 0 {
 		return nil
 	}
 	all, _ := c.mergedVisits()
 	for _, o := range c.Directory.Officers {
 		if isOfficerActive(&o, c.Now) {
-			list = append(list, visits.DeskVisit{Officer: o.Name, LastConnected: c.lastConnected(&all, &o)})
+			list = append(list, DeskVisit{Officer: o.Name, LastConnected: c.lastConnected(&all, &o)})
 		}
 	}
 	return list
 }
 
 // lastConnected returns when a desk last connected with the key that an officer has now, or 0.
-func (c *readinessChecker) lastConnected(all *visits.Visits, o *hotline.Officer) hotline.Time {
+func (c *readinessChecker) lastConnected(all *Visits, o *hotline.Officer) hotline.Time {
 	visit := all.Last[o.Name]
 	then := c.directoryFrom(visit.Directory)
 	isSame := func(old hotline.Officer) bool { return old.Name == o.Name && old.Key == o.Key }

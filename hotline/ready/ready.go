@@ -16,8 +16,6 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/listing"
-	"example.org/hotline/hotline/visits"
 )
 
 // Severity says how close the problem in a finding is to causing a missed warning.
@@ -70,9 +68,9 @@ type Report struct {
 	Instrument string `cbor:"-" json:"instrument,omitempty"`
 	// Desks says when each officer's desk last connected. A desk gets it only on request, for the
 	// same reason.
-	Desks []visits.DeskVisit `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`
+	Desks []DeskVisit `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`
 	// Listing is no part of the check. A node adds it for a desk that asks.
-	Listing *listing.NodeDetails `cbor:"8,keyasint,omitempty" json:"-"`
+	Listing *NodeDetails `cbor:"8,keyasint,omitempty" json:"-"`
 }
 
 // Program is the software version that a node runs.
@@ -189,7 +187,7 @@ type Node struct {
 	// Desks holds the last request of each officer since the convention has had a later suite.
 	Desks map[string]Desk `json:"desks,omitempty"`
 	// Visits says when officers' desks last connected to the group; nil from an older release.
-	Visits *visits.Visits `json:"visits,omitempty"`
+	Visits *Visits `json:"visits,omitempty"`
 	// InodesFree and Inodes count the files that the disk can still hold, and can hold in all; 0 if
 	// unknown.
 	InodesFree uint64 `json:"inodes_free,omitempty"`

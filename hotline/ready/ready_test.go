@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/visits"
 )
 
 const (
@@ -94,7 +93,7 @@ func moved(nodes int, officers ...string) func(*ready.Facts) {
 	return func(f *ready.Facts) {
 		before := &hotline.Directory{Number: 1}
 		for i := range f.Nodes {
-			f.Nodes[i].Visits = &visits.Visits{Assumed: 1}
+			f.Nodes[i].Visits = &ready.Visits{Assumed: 1}
 			f.Directory.Nodes[i].Addr = fmt.Sprintf("192.0.2.%d:4870", i)
 			before.Nodes = append(before.Nodes, f.Directory.Nodes[i])
 			if i < nodes {
@@ -103,7 +102,7 @@ func moved(nodes int, officers ...string) func(*ready.Facts) {
 		}
 		f.Directory.Number, f.OurDirectories = 2, []*hotline.Directory{before, f.Directory}
 		for _, name := range officers {
-			f.Nodes[2].Visits.Add(name, visits.Visit{At: now, Directory: 2})
+			f.Nodes[2].Visits.Add(name, ready.Visit{At: now, Directory: 2})
 		}
 	}
 }
@@ -472,7 +471,7 @@ func TestAdviceOnDesksNotOnRecord(t *testing.T) {
 			return slices.Contains(test.newKeys, o.Name)
 		})
 		for _, officer := range test.connected {
-			f.Nodes[1].Visits.Add(officer, visits.Visit{At: now, Directory: 1})
+			f.Nodes[1].Visits.Add(officer, ready.Visit{At: now, Directory: 1})
 		}
 		f.Ladders = []*hotline.Ladder{{Number: 1, Receiving: []hotline.Rung{{Targets: test.onCall}}}}
 		r := ready.Check(f)

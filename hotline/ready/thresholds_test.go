@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/visits"
 )
 
 // Promise: a finding begins, and gets worse, exactly at its threshold.
@@ -92,7 +91,7 @@ func TestFollowerCoversOnlyWhomItReaches(t *testing.T) {
 // Promise: the printed report has a heading for the desks only if it lists some.
 func TestDesksArePrintedUnderAHeading(t *testing.T) {
 	for desks := range 2 {
-		if text := (ready.Report{Desks: make([]visits.DeskVisit, desks)}).String(); strings.Count(text, "desks") != desks {
+		if text := (ready.Report{Desks: make([]ready.DeskVisit, desks)}).String(); strings.Count(text, "desks") != desks {
 			t.Errorf("with %d desks:\n%s", desks, text)
 		}
 	}

@@ -236,7 +236,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/codebook", "hotline/listing", "hotline/visits", "hotline/rota", "ops/officer/console/internal/planner",
+		"hotline/codebook", "hotline/ready", "hotline/ready", "hotline/rota", "ops/officer/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/history", "ops/officer/plan", "ops/officer/review",
 		"ops/officer/compose", "ops/officer/guide", "ops/officer/draft", "ops/officer/needs",
 		"ops/officer/answers", "ops/officer/worklist"}

@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/visits"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/board"
 	"example.org/hotline/ops/node/internal/group"
@@ -47,7 +46,7 @@ func newAnswering(t *testing.T, w *nodetest.World, n *nodetest.Node) *answering 
 			Receipt: func(uint64) ([]byte, error) { return nil, nil }},
 		Status: &Status{Store: n.Store, Now: nodetest.Now, Board: b, Cosigned: func() *desk.CosignedView { return nil },
 			Lines: func() []link.PeerStatus { return nil },
-			Ready: func() ready.Report { return ready.Report{Desks: make([]visits.DeskVisit, 1)} }},
+			Ready: func() ready.Report { return ready.Report{Desks: make([]ready.DeskVisit, 1)} }},
 		Notes: &Notes{Store: n.Store, Keys: ring, Board: b, CatchUp: current,
 			Commit: func(_ context.Context, c *ledger.Command) error {
 				n.Commit(c)

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/listing"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
@@ -26,7 +25,7 @@ type Status struct {
 	Now      func() hotline.Time
 	Member   *replica.Member
 	Ready    func() ready.Report
-	Listing  func() *listing.NodeDetails
+	Listing  func() *ready.NodeDetails
 	Cosigned func() *desk.CosignedView
 	Lines    func() []link.PeerStatus
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/visits"
 	"example.org/hotline/ops/node/internal/documents"
 )
 
@@ -41,7 +40,7 @@ type Visitors struct {
 
 	path   string
 	mu     sync.Mutex
-	record visits.Visits
+	record ready.Visits
 	open   map[string]int // connections, by officer
 }
 
@@ -65,7 +64,7 @@ func (v *Visitors) Load(dataDir string, joining bool) {
 
 // note records that an officer's desk can fetch the directory in force now.
 func (v *Visitors) note(officer string) {
-	visit := visits.Visit{At: v.Now()}
+	visit := ready.Visit{At: v.Now()}
 	if d := v.Docs.OwnDirectoryInLedger(); d != nil {
 		visit.Directory = d.Number
 	}
@@ -91,10 +90,10 @@ func (v *Visitors) enter(officer string) (leave func()) {
 }
 
 // Report returns the value of ready.Node.Visits.
-func (v *Visitors) Report() *visits.Visits {
+func (v *Visitors) Report() *ready.Visits {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return &visits.Visits{Assumed: v.record.Assumed, Last: maps.Clone(v.record.Last)}
+	return &ready.Visits{Assumed: v.record.Assumed, Last: maps.Clone(v.record.Last)}
 }
 
 // Run merges the records of the other nodes, and saves each change, until ctx ends. It saves once

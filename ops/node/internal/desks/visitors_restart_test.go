@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/visits"
 	"example.org/hotline/ops/node/internal/nodetest"
 )
 
@@ -36,7 +35,7 @@ func TestVisitsOutlastARestart(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 			v.enter("XA-O1")()
 			stop()
-			want := &visits.Visits{Assumed: assumed, Last: map[string]visits.Visit{
+			want := &ready.Visits{Assumed: assumed, Last: map[string]ready.Visit{
 				"XA-L1": {At: began + 60_000, Directory: 1}, "XA-O1": {At: nodetest.Now(), Directory: 1}}}
 			if got := load().Report(); !reflect.DeepEqual(got, want) || len(v.open) != 0 || warnings.Len() != 0 {
 				t.Errorf("joining %v: %+v, want %+v; open: %v; %s", joining, got, want, v.open, &warnings)

@@ -6,24 +6,23 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/visits"
 )
 
 // Promise: a node's record of desks follows the other nodes and the open connections. It assumes a
 // visit only beside a node that keeps no record, and keeps no time from a wrong clock.
 func TestRecordOfVisits(t *testing.T) {
 	const now, hour = 100 * 3600_000, 3600_000
-	record := func(assumed uint64, officer string, at hotline.Time, directory uint64) *visits.Visits {
-		return &visits.Visits{Assumed: assumed, Last: map[string]visits.Visit{officer: {At: at, Directory: directory}}}
+	record := func(assumed uint64, officer string, at hotline.Time, directory uint64) *ready.Visits {
+		return &ready.Visits{Assumed: assumed, Last: map[string]ready.Visit{officer: {At: at, Directory: directory}}}
 	}
 	unchanged := record(1, "XA-L1", now-hour, 1)
 	for name, test := range map[string]struct {
 		other ready.Node
 		open  int
-		want  *visits.Visits
+		want  *ready.Visits
 	}{
 		"a later visit":       {ready.Node{Visits: record(1, "XA-L1", now, 2)}, 0, record(1, "XA-L1", now, 2)},
-		"a node that joins":   {ready.Node{Visits: new(visits.Visits)}, 0, unchanged},
+		"a node that joins":   {ready.Node{Visits: new(ready.Visits)}, 0, unchanged},
 		"a silent node":       {ready.Node{Name: "XA-2", Silent: now}, 0, unchanged},
 		"an older node":       {ready.Node{Name: "XA-2"}, 0, record(2, "XA-L1", now-hour, 1)},
 		"a removed officer":   {ready.Node{Visits: record(1, "XA-L9", now, 2)}, 0, unchanged},

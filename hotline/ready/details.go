@@ -1,6 +1,6 @@
-// Package listing holds what "hotline node list" and "hotline officer list" need from a node,
+// Package ready holds what "hotline node list" and "hotline officer list" need from a node,
 // besides its status and its readiness report. It names channels, but never an officer's address.
-package listing
+package ready
 
 // NodeDetails is what the answering node knows about the other nodes and about its own channels.
 type NodeDetails struct {

@@ -1,10 +1,10 @@
-// Package visits describes when officers' desks last connected to a group, and which of our
+// Package ready describes when officers' desks last connected to a group, and which of our
 // directories each has had the chance to fetch.
 //
 // This is not in the log, because a new command would close the way back to the last release. Each
 // node keeps a Visits in a file, and merges into it those of the other nodes. All values only grow,
 // so the order of the merges does not matter.
-package visits
+package ready
 
 import "example.org/hotline/hotline"
 
