@@ -17,8 +17,6 @@ import (
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
-
-	"example.org/hotline/hotline/inplace"
 )
 
 // errCorrupt is the error with which a member stops when its stored log, term or vote is damaged.
@@ -41,7 +39,7 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 	if err != nil {
 		return nil, err
 	}
-	metadata, err := inplace.NoteFile(filepath.Join(dir, metadb.FileName))
+	metadata, err := NoteFile(filepath.Join(dir, metadb.FileName))
 	if err != nil {
 		return nil, errors.Join(err, disk.Close())
 	}
@@ -52,7 +50,7 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 // vote and the list of segments. A segment checks its own file.
 type inPlaceLog struct {
 	diskLog
-	metadata inplace.NotedFile
+	metadata NotedFile
 }
 
 func (l inPlaceLog) StoreLogs(logs []*raft.Log) error {

@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft-wal/metadb"
-
-	"example.org/hotline/hotline/inplace"
 )
 
 // Promise: a member commits nothing to files that its next start would not find, and stops.
@@ -43,7 +41,7 @@ func TestNothingIsCommittedToRemovedFiles(t *testing.T) {
 			}
 			select {
 			case err := <-n.failed:
-				if !errors.Is(err, inplace.ErrFileGone) {
+				if !errors.Is(err, ErrFileGone) {
 					t.Errorf("the member stopped with %v", err)
 				}
 			case <-ctx.Done():
@@ -65,7 +63,7 @@ func TestNoVoteIsStoredInRemovedFiles(t *testing.T) {
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := disk.Set(keyVoteFor, []byte("XA-N2")); !errors.Is(err, inplace.ErrFileGone) {
+	if err := disk.Set(keyVoteFor, []byte("XA-N2")); !errors.Is(err, ErrFileGone) {
 		t.Errorf("storing a vote: %v", err)
 	}
 }

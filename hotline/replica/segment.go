@@ -6,8 +6,6 @@ import (
 
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/types"
-
-	"example.org/hotline/hotline/inplace"
 )
 
 // segmentFS creates the log's segment files. On a journalling file system, a sync costs two writes
@@ -23,7 +21,7 @@ var zeros [aheadBytes]byte
 // segmentFile is the segment that new entries are appended to.
 type segmentFile struct {
 	*os.File
-	place   inplace.NotedFile
+	place   NotedFile
 	size    int64 // bytes reserved for the file
 	written int64 // end of the blocks that have been written
 }
@@ -63,7 +61,7 @@ func newSegmentFile(f *os.File) (types.WritableFile, error) {
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	place, err := inplace.NoteFile(f.Name())
+	place, err := NoteFile(f.Name())
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}

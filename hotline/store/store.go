@@ -12,8 +12,8 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/inplace"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/replica"
 )
 
 // Files reads the ledger files. Its methods take no lock and run concurrently with Apply. While the
@@ -36,7 +36,7 @@ type Store struct {
 
 	// These fields do not change after Open.
 	files    *tlog.Store
-	place    inplace.NotedFile // the directory of files
+	place    replica.NotedFile // the directory of files
 	emit     func([]ledger.Effect)
 	restored func()
 	// before is the number of entries in the files at startup. Their effects were carried out by an
@@ -76,7 +76,7 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	}
 	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
 		suspect: make(chan struct{}, 1), grown: make(chan struct{}), state: ledger.New()}
-	s.place, err = inplace.NoteFile(filepath.Join(dir, "ledger"))
+	s.place, err = replica.NoteFile(filepath.Join(dir, "ledger"))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("ledger files: %w", err), files.Close())
 	}

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/inplace"
+	"example.org/hotline/hotline/replica"
 )
 
 // Promise: a node whose log has been taken away signs no receipt, not even for a statement that it
@@ -40,7 +40,7 @@ func TestRemovedDataGivesNoReceipt(t *testing.T) {
 				}
 				select {
 				case stop := <-stops:
-					if !errors.Is(stop.why, inplace.ErrFileGone) {
+					if !errors.Is(stop.why, replica.ErrFileGone) {
 						t.Errorf("the node stopped with %v", stop.why)
 					}
 				case <-time.After(deadline):

@@ -1,9 +1,9 @@
-// Package inplace tells whether an open file can still be found under its name.
+// Package replica tells whether an open file can still be found under its name.
 //
 // Writes and syncs go on succeeding after a file, or a directory above it, has been removed,
 // renamed, replaced, unmounted or hidden by a mount. But the next start would not find what was
 // written, so it is not durable.
-package inplace
+package replica
 
 import (
 	"errors"
