@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/oncall"
+	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/guide"
@@ -25,7 +25,7 @@ func describeReleasers(ctx context.Context, s *cli.Session, q *guide.Question) {
 	ladder, _ := s.Connection().Ladder(ctx) // Not every role may read it.
 	for n := range q.Choices {
 		c := &q.Choices[n]
-		if len(oncall.OnCallAmong([]string{c.Answer}, ladder, s.Time())) > 0 {
+		if len(rota.OnCallAmong([]string{c.Answer}, ladder, s.Time())) > 0 {
 			c.Words = s.ReaderCodebook().Text("terminal.on-call", "officer", c.Answer)
 		}
 	}

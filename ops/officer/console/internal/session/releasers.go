@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/oncall"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
@@ -28,7 +27,7 @@ func (i *Session) Releasers() []string {
 // onCallAmong returns those of the officers who have a planned watch now, by the cached ladder.
 func (i *Session) onCallAmong(officers []string) []string {
 	p := i.CurrentStatus()
-	return oncall.OnCallAmong(officers, p.Ladder, i.Time()+p.Drift)
+	return rota.OnCallAmong(officers, p.Ladder, i.Time()+p.Drift)
 }
 
 // ProposedReleaser returns the releaser to suggest for a draft, or "" if there is no clear choice.
