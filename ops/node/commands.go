@@ -11,7 +11,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
@@ -130,7 +129,7 @@ func (h *commandHandler) propose(ctx context.Context, c *ledger.Command) *group.
 // numbers of the logged statement, so that a retry gets the same reply as the first attempt.
 func (h *commandHandler) fillReplyToRetry(reply *group.Reply) {
 	// If this node's log is incomplete, the reply holds only the index.
-	e, content, err := logscan.ReadEntry(h.store, reply.Index)
+	e, content, err := store.ReadEntry(h.store, reply.Index)
 	if sent, ok := content.(*hotline.Sent); err == nil && ok {
 		reply.Time, reply.Sequences = e.Time, sent.Sequences
 	}

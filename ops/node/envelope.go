@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/documents"
@@ -108,7 +107,7 @@ func (ev *envelopes) Pending(to hotline.Party) (list []ledger.Sent, err error) {
 // findSentByPrefix returns our statement whose hexadecimal id starts with digits. It fails unless
 // the statement is addressed to the given party and may travel in an envelope.
 func (ev *envelopes) findSentByPrefix(to hotline.Party, digits string) (o ledger.Sent, err error) {
-	i, err := logscan.FindByIDPrefix(ev.store, digits)
+	i, err := store.FindByIDPrefix(ev.store, digits)
 	if err != nil {
 		return o, err
 	}

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/desks"
@@ -165,7 +164,7 @@ func (r *Rebuilt) open() (*store.Store, error) {
 // Find looks up a statement for an officer. See asked for the three errors.
 func (r *Rebuilt) Find(prefix string) (missing, read, indexed error) {
 	return r.asked(func(n *Node) error {
-		_, err := logscan.FindByIDPrefix(n.store, prefix)
+		_, err := store.FindByIDPrefix(n.store, prefix)
 		return err
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/attention"
@@ -109,7 +108,7 @@ func (x *amendments) entry(version uint64) *ready.Amendment {
 func (x *amendments) readEntries(self hotline.Party, recoveries map[hotline.Party][]byte, size uint64,
 	now hotline.Time) error {
 	if x.next == 0 {
-		x.next = logscan.FirstIndexSince(x.store, now-attention.AmendmentsKeptFor)
+		x.next = store.FirstIndexSince(x.store, now-attention.AmendmentsKeptFor)
 		x.founding = x.next == 0
 	}
 	if x.next >= size {

@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 )
 
@@ -45,7 +44,7 @@ func (x *rootKeys) read(now hotline.Time) error {
 	}
 	if x.arrived == nil {
 		x.arrived = map[directoryName]hotline.Time{}
-		x.next = logscan.FirstIndexSince(x.store, now-replacedKeyShownFor)
+		x.next = store.FirstIndexSince(x.store, now-replacedKeyShownFor)
 	}
 	for raw, err := range x.store.Entries(x.next, min(x.store.Size(), x.next+maxEntriesPerRead)) {
 		if err != nil {

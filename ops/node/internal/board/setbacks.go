@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/attention"
 )
@@ -39,7 +38,7 @@ func (s *setbacks) read(now hotline.Time) error {
 	}
 	from, list := s.next, slices.Clone(s.list)
 	if from == 0 || from > size {
-		from, list = logscan.FirstIndexSince(s.store, now-attention.SetbacksKeptFor), nil
+		from, list = store.FirstIndexSince(s.store, now-attention.SetbacksKeptFor), nil
 	}
 	list = slices.DeleteFunc(list, func(x attention.Setback) bool { return now-x.Time >= attention.SetbacksKeptFor })
 	err := s.forEach(setbackKinds, from, size, func(index uint64) error {

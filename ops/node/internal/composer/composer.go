@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
@@ -122,7 +121,7 @@ func (c *Composer) buildHeaderAndBody(a *ledger.Ask) (hotline.Header, hotline.Bo
 func (c *Composer) buildBody(a *ledger.Ask) (hotline.Body, error) {
 	switch a.Kind {
 	case hotline.KindAutomaticAlert:
-		_, content, err := logscan.ReadEntry(c.Store, a.Source)
+		_, content, err := store.ReadEntry(c.Store, a.Source)
 		if err != nil {
 			return nil, err
 		}

@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/keyring"
@@ -70,7 +69,7 @@ func (ex *Exporter) sendInclusionProof(ctx context.Context, r *desk.ProofRequest
 	if r.Outside && !ex.Heads.UsesOutside() {
 		return hotline.Refuse(hotline.CodeNeed, "the settings of the node that answers name no outside witness")
 	}
-	i, err := logscan.FindByIDPrefix(ex.Store, r.ID)
+	i, err := store.FindByIDPrefix(ex.Store, r.ID)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/logscan"
+	"example.org/hotline/hotline/store"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 // gather sends pages of the inbox, each followed by its statements. Every reply is made by the code
 // that answers the single request, so rights and labels are the same.
 func (rd *Reader) gather(ctx context.Context, who *desk.Officer, r *desk.GatherRequest, send sendFunc) error {
-	log, cases, began := &logscan.Cursor{Store: rd.Store}, caseViews{}, time.Now()
+	log, cases, began := &store.Cursor{Store: rd.Store}, caseViews{}, time.Now()
 	page, size, shown := r.Inbox, 0, hotline.ID{}
 	if page == nil {
 		v, err := rd.findStatement(who, r.ID)

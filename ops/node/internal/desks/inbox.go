@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/attention"
 )
 
@@ -27,9 +27,9 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		i = min(i, r.Before)
 	}
 	if r.Since > 0 {
-		first = logscan.FirstIndexSince(rd.Store, r.Since)
+		first = store.FirstIndexSince(rd.Store, r.Since)
 	}
-	kinds, log := kindsMatchingRequest(r), &logscan.Cursor{Store: rd.Store}
+	kinds, log := kindsMatchingRequest(r), &store.Cursor{Store: rd.Store}
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
 	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || r.Strict || who.Ceiling() != 0

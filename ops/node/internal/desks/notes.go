@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/attention"
@@ -118,7 +117,7 @@ func (ns *Notes) directors(in hotline.CaseID, caller string) (first, able []stri
 func (ns *Notes) listNotes(r *desk.NotesRequest, send sendFunc) error {
 	in := r.Case
 	if r.ID != "" {
-		i, err := logscan.FindByIDPrefix(ns.Store, r.ID)
+		i, err := store.FindByIDPrefix(ns.Store, r.ID)
 		if err != nil {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/logscan"
+	"example.org/hotline/hotline/store"
 )
 
 // listDecryptedBodies sends one page of statements with their opened bodies. It leaves out the
@@ -19,7 +19,7 @@ func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest
 	if r.Before > 0 {
 		page.Before = min(page.Before, r.Before)
 	}
-	log := &logscan.Cursor{Store: rd.Store}
+	log := &store.Cursor{Store: rd.Store}
 	full := func() bool { return size >= maxBatchBytes || len(page.Items) == hotline.MaxArrayItems }
 	for page.Before > r.From {
 		list, rest, err := rd.Store.NewestOfKinds(r.Kinds, false, page.Before)
@@ -55,7 +55,7 @@ func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest
 
 // decryptedBodyView returns the statement at entry i, or nil if we rejected it. A body that does
 // not open is left out, and the officer's machine counts it as unreadable.
-func (rd *Reader) decryptedBodyView(log *logscan.Cursor, i uint64) (*desk.BodyView, error) {
+func (rd *Reader) decryptedBodyView(log *store.Cursor, i uint64) (*desk.BodyView, error) {
 	st, e, content, err := log.Statement(i)
 	if c, ok := content.(*hotline.Received); err != nil || ok && c.Code != "" {
 		return nil, err

@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/keyring"
@@ -145,15 +144,15 @@ func (rd *Reader) showStatement(who *desk.Officer, r *desk.ShowRequest, send sen
 
 // findStatement returns the view of the statement whose id begins with prefix.
 func (rd *Reader) findStatement(who *desk.Officer, prefix string) (*desk.ShowView, error) {
-	i, err := logscan.FindByIDPrefix(rd.Store, prefix)
+	i, err := store.FindByIDPrefix(rd.Store, prefix)
 	if err != nil {
 		return nil, err
 	}
-	return rd.statementView(who, &logscan.Cursor{Store: rd.Store}, caseViews{}, i)
+	return rd.statementView(who, &store.Cursor{Store: rd.Store}, caseViews{}, i)
 }
 
 // statementView returns what an officer may see of the statement at entry i.
-func (rd *Reader) statementView(who *desk.Officer, log *logscan.Cursor, cases caseViews, i uint64) (*desk.ShowView, error) {
+func (rd *Reader) statementView(who *desk.Officer, log *store.Cursor, cases caseViews, i uint64) (*desk.ShowView, error) {
 	st, e, content, err := log.Statement(i)
 	if err != nil {
 		return nil, err
@@ -266,7 +265,7 @@ func (rd *Reader) addDeliveryEvidence(later entriesAfterStatement, entryIndex ui
 		v.Receipts, last = rd.findReceipts(later, entryIndex, v.Item.ID, c)
 		v.Handed = rd.findEnvelopeExports(later, entryIndex, c)
 		if rd.RecordsRelays() && !v.Item.Kind.ByLineAlone() && rd.mayHaveBeenRelayed(&v.Item, len(v.Receipts), last) {
-			v.PassedOn = findRelayReports(logscan.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn,
+			v.PassedOn = findRelayReports(store.StatementsOfKindAfter(rd.Store, hotline.KindPassedOn,
 				entryIndex), v.Item.ID)
 		}
 	}

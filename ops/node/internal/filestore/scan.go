@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -55,7 +55,7 @@ func (s *Store) indexFilesInLog(ctx context.Context, size uint64) bool {
 	s.scanning.Lock()
 	defer s.scanning.Unlock()
 	if !s.started {
-		s.scanned, s.started = logscan.FirstIndexSince(s.Ledger, s.oldestKept()), true
+		s.scanned, s.started = store.FirstIndexSince(s.Ledger, s.oldestKept()), true
 	}
 	var found []uint64
 	for rest := size; rest > s.scanned; {

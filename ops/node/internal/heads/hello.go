@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/logscan"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/party/recovery"
 )
 
@@ -202,7 +202,7 @@ func verifyHead(signedHead []byte, leaf tlog.Hash, convention hotline.ID,
 // readPeerTenderOrReceipt reads a peer's tender or receipt from an entry of our log, and rebuilds
 // the leaf of the peer's log that it proves.
 func (g *Heads) readPeerTenderOrReceipt(entry uint64) (raw []byte, leaf tlog.Hash, err error) {
-	_, content, err := logscan.ReadEntry(g.Store, entry)
+	_, content, err := store.ReadEntry(g.Store, entry)
 	if err != nil {
 		return nil, leaf, err
 	}

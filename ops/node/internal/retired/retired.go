@@ -21,7 +21,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/logscan"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/group"
 )
@@ -151,7 +150,7 @@ func (f *RetiredKeys) checkLimits(ctx context.Context, successors []*hotline.Sig
 	if err := f.Store.Complete(); err != nil {
 		return hotline.Refuse(hotline.CodeBusy, "%v: try again", err)
 	}
-	first, log := successors[0], &logscan.Cursor{Store: f.Store}
+	first, log := successors[0], &store.Cursor{Store: f.Store}
 	for i := f.Store.Size(); i > 0 && len(successors) > 0; i-- {
 		if ctx.Err() != nil {
 			return hotline.Refuse(hotline.CodeBusy, "a retired key of %s could not be checked in time: use the line",

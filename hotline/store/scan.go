@@ -1,5 +1,5 @@
-// Package logscan searches the stored log by statement id, by time and by position.
-package logscan
+// Package store searches the stored log by statement id, by time and by position.
+package store
 
 import (
 	"encoding/hex"
@@ -8,12 +8,11 @@ import (
 	"sort"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 )
 
 // FindByIDPrefix returns the log index of the statement whose hexadecimal id starts with prefix. It
 // fails unless exactly one matches.
-func FindByIDPrefix(s *store.Store, prefix string) (uint64, error) {
+func FindByIDPrefix(s *Store, prefix string) (uint64, error) {
 	b, err := hex.DecodeString(prefix[:len(prefix)&^1])
 	if err != nil || len(prefix) > 2*len(hotline.ID{}) {
 		return 0, hotline.Refuse(hotline.CodeMalformed,
@@ -42,7 +41,7 @@ func FindByIDPrefix(s *store.Store, prefix string) (uint64, error) {
 }
 
 // ReadEntry reads and decodes entry i.
-func ReadEntry(s *store.Store, i uint64) (e *hotline.Entry, content any, err error) {
+func ReadEntry(s *Store, i uint64) (e *hotline.Entry, content any, err error) {
 	raw, err := s.Entry(i)
 	if err != nil {
 		return nil, nil, err
@@ -51,7 +50,7 @@ func ReadEntry(s *store.Store, i uint64) (e *hotline.Entry, content any, err err
 }
 
 // FirstIndexSince returns the index of the first entry at or after time t.
-func FirstIndexSince(s *store.Store, t hotline.Time) uint64 {
+func FirstIndexSince(s *Store, t hotline.Time) uint64 {
 	return uint64(sort.Search(int(s.Size()), func(i int) bool {
 		e, _, err := ReadEntry(s, uint64(i))
 		return err != nil || e.Time >= t
@@ -63,7 +62,7 @@ const answerSpan = 4096
 
 // StatementsOfKindAfter is like [Cursor.EntriesWithContentAfter], but yields only the entries that
 // hold a statement of one kind. It finds them in the index, and reads no others.
-func StatementsOfKindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
+func StatementsOfKindAfter(s *Store, kind hotline.Kind, i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		var found []uint64
 		for before := i + 1 + answerSpan; before > i+1; {

@@ -1,4 +1,4 @@
-package logscan
+package store
 
 import (
 	"errors"
@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/store"
 )
 
 // Promise: a cursor reads what the store reads, in any order, across bundles and at the end of the
@@ -37,7 +36,7 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 	if err := errors.Join(files.Append(j.Entries...), files.Close()); err != nil {
 		t.Fatal(err)
 	}
-	s, err := store.Open(dir, slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
+	s, err := Open(dir, slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,10 +1,9 @@
-package logscan
+package store
 
 import (
 	"iter"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 )
 
 // bundleSize is the number of entries in one file of the log.
@@ -14,7 +13,7 @@ const bundleSize = 256
 // and verifying its hash tiles, so a Cursor keeps the bundles that it read last. It serves one
 // request, and is not safe for concurrent use.
 type Cursor struct {
-	Store   *store.Store
+	Store   *Store
 	bundles [2]bundle // indexed by bundle number modulo 2, so that two adjacent bundles fit
 }
 
@@ -44,7 +43,7 @@ func (c *Cursor) ReadEntry(i uint64) (*hotline.Entry, any, error) {
 	return ReadEntry(c.Store, i)
 }
 
-// Statement returns the statement at entry i, like [store.Store.Statement] but through the cursor's
+// Statement returns the statement at entry i, like [Store.Statement] but through the cursor's
 // cache.
 func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, content any, err error) {
 	if e, content, err = c.ReadEntry(i); err != nil {
