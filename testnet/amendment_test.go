@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
@@ -74,7 +74,7 @@ func (a *amendment) traffic() (stop func()) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		for ctx := a.t.Context(); sleep.Sleep(running, 300*time.Millisecond); {
+		for ctx := a.t.Context(); timing.Sleep(running, 300*time.Millisecond); {
 			st, err := a.PrepareAlert(ctx, hotline.Priority)
 			if err == nil {
 				err = network.SubmitWithRetry(ctx, a.XA.Officer("O1"), st)

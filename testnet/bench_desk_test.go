@@ -21,7 +21,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/testnet/bench"
@@ -247,7 +247,7 @@ func (d *deskClient) awaitIndex() {
 	book := codebook.Open(codebook.English)
 	for strings.Contains(d.get("/search?q=portal"), book.Say("search-reading")) ||
 		strings.Contains(d.get("/cases"), book.Text("console.cases-partial")) {
-		sleep.Sleep(d.b.Context(), 2*time.Second)
+		timing.Sleep(d.b.Context(), 2*time.Second)
 	}
 }
 

@@ -24,7 +24,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/testnet/builds"
@@ -151,7 +151,7 @@ func (c *crawl) await(what string, done func() bool) {
 	ctx, cancel := context.WithTimeout(c.Context(), patience)
 	defer cancel()
 	for !done() {
-		if !sleep.Sleep(ctx, 20*time.Millisecond) {
+		if !timing.Sleep(ctx, 20*time.Millisecond) {
 			c.Fatalf("waited in vain for %s", what)
 		}
 	}

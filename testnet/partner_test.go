@@ -15,7 +15,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/testnet/builds"
@@ -110,7 +110,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(public, setup.DraftFile)); err == nil {
 			break
 		}
-		if !sleep.Sleep(ctx, time.Second/10) {
+		if !timing.Sleep(ctx, time.Second/10) {
 			t.Fatal("the partner begins no convention")
 		}
 	}
@@ -121,7 +121,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 		if len(r.Started) > 0 {
 			inVain++
 		}
-		if !sleep.Sleep(ctx, time.Second) {
+		if !timing.Sleep(ctx, time.Second) {
 			t.Fatal("the line to the partner never worked")
 		}
 	}
@@ -145,7 +145,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 				return
 			}
 		}
-		if !sleep.Sleep(ctx, time.Second) {
+		if !timing.Sleep(ctx, time.Second) {
 			t.Fatal("the partner acknowledges nothing")
 		}
 	}

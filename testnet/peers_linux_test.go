@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/long"
@@ -177,7 +177,7 @@ func awaitLines(t *testing.T, p *hotlinetest.Party, n hotline.Node, lines int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	for up := 0; up < lines; {
-		if !sleep.Sleep(ctx, time.Second) {
+		if !timing.Sleep(ctx, time.Second) {
 			t.Fatalf("%d lines are open", up)
 		}
 		if r, err := client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{}}); err == nil && r.Status != nil {

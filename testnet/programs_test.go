@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -117,7 +117,7 @@ func eventually(t *testing.T, done func() error) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	for err := done(); err != nil; err = done() {
-		if !sleep.Sleep(ctx, 50*time.Millisecond) {
+		if !timing.Sleep(ctx, 50*time.Millisecond) {
 			t.Fatal(err)
 		}
 	}

@@ -19,7 +19,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/builds"
 )
 
@@ -238,7 +238,7 @@ func (p programs) until(done func() error) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), 2*time.Minute)
 	defer cancel()
 	for err := done(); err != nil; err = done() {
-		if !sleep.Sleep(ctx, 200*time.Millisecond) {
+		if !timing.Sleep(ctx, 200*time.Millisecond) {
 			p.t.Fatal(err)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
@@ -245,7 +245,7 @@ func retryUntilAcceptedOrRefused(ctx context.Context, handIn func(context.Contex
 		attempt, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 		err := handIn(attempt)
 		cancel()
-		if !isOutcomeUnknown(err) || !sleep.Sleep(ctx, hotline.DeskRetry) {
+		if !isOutcomeUnknown(err) || !timing.Sleep(ctx, hotline.DeskRetry) {
 			return err
 		}
 	}

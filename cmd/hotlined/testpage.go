@@ -19,7 +19,7 @@ import (
 
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/node/page"
@@ -221,7 +221,7 @@ func endTestIncidents(ctx context.Context, out io.Writer, channels *page.Pager, 
 	if len(list) > 0 {
 		tty.OutliveReader() // Ctrl-C may end the reader of our output too
 		fmt.Fprintln(out, "the on-call service rings whoever is on call there: its incident ends in a minute, or with Ctrl-C")
-		sleep.Sleep(ctx, time.Minute)
+		timing.Sleep(ctx, time.Minute)
 	}
 	for _, n := range list {
 		n.Event = page.Over

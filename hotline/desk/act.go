@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -197,7 +197,7 @@ func (x *answer) answers(since hotline.Time) bool {
 		}
 	default:
 	}
-	return x.since <= since && elapsed.Since(x.asked) < keptFor
+	return x.since <= since && timing.Since(x.asked) < keptFor
 }
 
 // currentRound returns the round, and begins one if there is none. mu is held.

@@ -11,7 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // errSent means that a node got the whole request and did not answer: the outcome is unknown.
@@ -74,7 +74,7 @@ func (c *quicTransport) do(ctx context.Context, req *Request) (*Reply, error) {
 		}
 		// Waiting helps neither a node that sent no reply nor one that is behind.
 		next := conn != nil && (reply == nil || isBehind) && left > 0
-		if !again || isPermanentError(err) || !next && !sleep.Sleep(ctx, hotline.DeskRetry) {
+		if !again || isPermanentError(err) || !next && !timing.Sleep(ctx, hotline.DeskRetry) {
 			if behind != nil && !outranksBehind(err) {
 				reply, err = behind, &hotline.Refusal{Code: behind.Code, Text: behind.Text}
 			}

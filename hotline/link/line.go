@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/shaper"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 )
 
 // Peer is another party with its nodes from the directory in force.
@@ -296,7 +296,7 @@ func (l *Line) Greet(to hotline.Party) {
 	}
 	for _, t := range l.peers[to].paths {
 		for _, c := range t.readyConns(false) {
-			wake.Wake(c.greetNow)
+			timing.Wake(c.greetNow)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/shaper"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // peer is one other party with its connections and limits. No peer can use up another peer's slots.
@@ -67,7 +67,7 @@ func (p *peer) awaitRateLimitToken(ctx context.Context) {
 	wait := p.inbox.Pause(wallClock())
 	p.mu.Unlock()
 	if wait > 0 {
-		sleep.Sleep(ctx, time.Duration(wait)*time.Millisecond)
+		timing.Sleep(ctx, time.Duration(wait)*time.Millisecond)
 	}
 }
 
@@ -153,7 +153,7 @@ func (t *peerNode) dialLoop() {
 			continue
 		}
 		t.recordError(err)
-		sleep.Sleep(t.ctx, wait/2+rand.N(wait/2)-time.Since(begun))
+		timing.Sleep(t.ctx, wait/2+rand.N(wait/2)-time.Since(begun))
 		wait = min(2*wait, hotline.LinkRedialMax)
 	}
 }

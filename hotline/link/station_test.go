@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/shaper"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -335,7 +335,7 @@ func (s *station) Greeting(ctx context.Context, _ hotline.Party) *Hello {
 	s.mu.Lock()
 	reading := s.reading
 	s.mu.Unlock()
-	sleep.Sleep(ctx, reading)
+	timing.Sleep(ctx, reading)
 	return &Hello{Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1, Nonce: s.process}
 }
 

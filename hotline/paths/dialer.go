@@ -11,7 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 var (
@@ -154,7 +154,7 @@ func (d *Dialer) dialQUICOverTCP(ctx context.Context, tcp net.Conn, node net.Add
 	started := d.startGoroutine(func() {
 		defer end()
 		err := s.run(packets)
-		sleep.Sleep(over, linger)
+		timing.Sleep(over, linger)
 		packets.fail(err)
 		_ = transport.Close() // fails only for a socket that the transport has opened itself
 	})

@@ -11,7 +11,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -71,7 +71,7 @@ func (l *Listener) acceptStreams() {
 	for {
 		conn, err := l.tcp.Accept()
 		if err != nil {
-			if !sleep.Sleep(l.packets.ctx, acceptPause) {
+			if !timing.Sleep(l.packets.ctx, acceptPause) {
 				return
 			}
 			continue
@@ -100,7 +100,7 @@ func (l *Listener) serveStream(s *stream, release func()) {
 	begun, conn := c.begun, c.conn
 	l.mu.Unlock()
 	if conn != nil {
-		sleep.Sleep(conn.Context(), linger)
+		timing.Sleep(conn.Context(), linger)
 		_ = conn.CloseWithError(0, "")
 	}
 	if begun != nil {

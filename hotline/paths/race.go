@@ -10,7 +10,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -74,12 +74,12 @@ func (r *dialRace) run(ctx context.Context, kinds []Kind) (*quic.Conn, []attempt
 			r.tryPathAndReportDelay(ctx, a)
 			endFirst()
 			firstTries.Done()
-			for r.connect && sleep.Sleep(r.waiting, slowDial) {
+			for r.connect && timing.Sleep(r.waiting, slowDial) {
 				r.tryPath(ctx, r.waiting, a)
 			}
 		})
 		if i < len(kinds)-1 {
-			sleep.Sleep(first, headStart)
+			timing.Sleep(first, headStart)
 		}
 		if r.undecided.Err() != nil {
 			break
@@ -173,7 +173,7 @@ func (r *dialRace) dialTCPIfUDPStalls(ctx context.Context, kind Kind, addr net.A
 	udpProgresses := func() bool { return r.udpAnswers != nil && r.udpOpen.Load() && r.udpAnswers() }
 	for repeated := false; ; repeated = true {
 		for udpProgresses() {
-			if !sleep.Sleep(ctx, headStart) {
+			if !timing.Sleep(ctx, headStart) {
 				return nil, ctx.Err()
 			}
 		}

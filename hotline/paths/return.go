@@ -8,7 +8,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline/shaper"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // A fallback works, so the return to a better path is never worth an exchange: a connection that is
@@ -51,7 +51,7 @@ func (w *pathWatcher) returnToPath(ctx context.Context, kind Kind) bool {
 	defer detach()
 	if w.isNarrow() {
 		guard.Go(func() {
-			for undisturbed() && sleep.Sleep(dialling, pollInterval/5) {
+			for undisturbed() && timing.Sleep(dialling, pollInterval/5) {
 			}
 			abandon()
 		})
@@ -97,7 +97,7 @@ func (w *pathWatcher) awaitTrafficPause(ctx context.Context) {
 	defer cancel()
 	for {
 		before := w.conn.ConnectionStats()
-		if !sleep.Sleep(ctx, pollInterval/5+before.SmoothedRTT) ||
+		if !timing.Sleep(ctx, pollInterval/5+before.SmoothedRTT) ||
 			w.conn.ConnectionStats().PacketsSent == before.PacketsSent {
 			return
 		}

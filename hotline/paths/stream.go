@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -59,7 +59,7 @@ func (s *stream) queuePacket(p []byte) {
 		return
 	}
 	s.queued = append(binary.BigEndian.AppendUint16(s.queued, uint16(len(p))), p...)
-	wake.Wake(s.wake)
+	timing.Wake(s.wake)
 }
 
 // run moves packets in both directions until the TCP connection ends or the stream is closed. It

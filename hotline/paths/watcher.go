@@ -8,7 +8,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline/shaper"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // pathWatcher looks after one connection of a Route. It leaves a path that has stalled, returns to
@@ -33,7 +33,7 @@ func (w *pathWatcher) run() {
 	better := w.route.cfg.Kinds[:slices.Index(w.route.cfg.Kinds, w.kind)]
 	returnAt, testAt := w.opened.Add(w.returnPause), w.opened.Add(firstTest)
 	var tried time.Time // when other paths were last tried
-	for sleep.Sleep(ctx, pollInterval) {
+	for timing.Sleep(ctx, pollInterval) {
 		now := time.Now()
 		stalled := w.checkStall(now)
 		switch {

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // retryPause is the delay before the leader is asked again after a failure or refusal. A change of
@@ -101,7 +101,7 @@ func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ conte
 				return
 			}
 		}
-		sleep.Sleep(ctx, replacedGrace)
+		timing.Sleep(ctx, replacedGrace)
 		cancel()
 	}()
 	return ctx, func() { cancel(); <-ended }

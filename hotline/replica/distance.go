@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // Timing suits members that are close together. Each member measures its round trips to the others,
@@ -110,7 +110,7 @@ func (m *Member) measureLoop() {
 		if len(members) == 0 || slices.Contains(answered, false) {
 			pause = measureRetry
 		}
-		sleep.Sleep(m.ctx, pause)
+		timing.Sleep(m.ctx, pause)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // The search's network implements connector, connection and stream in memory. Like QUIC, it keeps
@@ -75,7 +75,7 @@ func (l *simLink) isDown() bool {
 func (p *simProcess) dial(ctx context.Context, member, _ string) (connection, error) {
 	out, in := p.sim.link(p.node.id, member), p.sim.link(member, p.node.id)
 	handshake := 2*out.length + out.dice.between(2*out.latency, 4*out.latency)
-	for pause := handshake; sleep.Sleep(ctx, pause); pause = 2*pause + 100*time.Millisecond {
+	for pause := handshake; timing.Sleep(ctx, pause); pause = 2*pause + 100*time.Millisecond {
 		peer := p.sim.node(member).running.Load()
 		if peer == nil || peer.ctx.Err() != nil || p.ctx.Err() != nil || out.isDown() || in.isDown() {
 			continue

@@ -18,7 +18,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // storageFaults describes how a node's disk and Machine behave.
@@ -63,7 +63,7 @@ func (s *simulation) supervise(n *simNode) {
 		p.ctx, p.cancel = context.WithCancel(context.Background())
 		p.run()
 		dir = p.nextDir
-		for sleep.Sleep(n.ctx, n.dice.scaled(20*time.Millisecond, 2*time.Second)) && n.keptDown.Load() {
+		for timing.Sleep(n.ctx, n.dice.scaled(20*time.Millisecond, 2*time.Second)) && n.keptDown.Load() {
 		}
 	}
 }
@@ -134,7 +134,7 @@ func (p *simProcess) stop(err error) {
 		p.sim.fail("%s stopped: %v", p.node.id, err)
 	}
 	// Let the other goroutines come to rest, so that none is in the middle of a file operation.
-	sleep.Sleep(p.ctx, p.node.dice.scaled(time.Microsecond, time.Millisecond))
+	timing.Sleep(p.ctx, p.node.dice.scaled(time.Microsecond, time.Millisecond))
 	p.kill()
 }
 
@@ -164,7 +164,7 @@ func (p *simProcess) kill() {
 // step lets time pass inside a storage operation, and then crashes the process with the given
 // probability. It returns errCrashed if the process has ended.
 func (p *simProcess) step(when string, longest time.Duration, crash float64) error {
-	if sleep.Sleep(p.ctx, p.node.dice.scaled(longest/100, longest)) && p.node.dice.chance(crash) {
+	if timing.Sleep(p.ctx, p.node.dice.scaled(longest/100, longest)) && p.node.dice.chance(crash) {
 		p.crash(when)
 	}
 	if p.ctx.Err() != nil {

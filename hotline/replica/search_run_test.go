@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // These are the bounds of one seed.
@@ -223,7 +223,7 @@ func (s *simulation) storm(round int) {
 	repeat := func(name string, times int, act func(dice)) {
 		d := s.newDice(fmt.Sprint(name, round))
 		wg.Go(func() {
-			for times > 0 && sleep.Sleep(ctx, d.scaled(time.Millisecond, 8*length/time.Duration(times))) {
+			for times > 0 && timing.Sleep(ctx, d.scaled(time.Millisecond, 8*length/time.Duration(times))) {
 				act(d)
 			}
 		})
@@ -458,7 +458,7 @@ func (s *simulation) await(failure string, done func(ctx context.Context) bool) 
 	ctx, cancel := context.WithTimeout(context.Background(), recoveryLimit)
 	defer cancel()
 	for !done(ctx) {
-		if sleep.Sleep(ctx, s.dice.between(50*time.Millisecond, 150*time.Millisecond)) {
+		if timing.Sleep(ctx, s.dice.between(50*time.Millisecond, 150*time.Millisecond)) {
 			continue
 		}
 		for _, n := range s.activeNodes() {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // The first byte of an answer gives its status.
@@ -45,7 +45,7 @@ func (m *Member) acceptLoop() {
 		}
 		if err != nil {
 			m.cfg.Logger.Warn("accepting a connection failed", "error", err)
-			sleep.Sleep(m.ctx, pause)
+			timing.Sleep(m.ctx, pause)
 			pause = min(2*pause, maxAcceptPause)
 			continue
 		}

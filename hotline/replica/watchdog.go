@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // errStalled is the error with which a member stops after a disk write has timed out.
@@ -72,7 +72,7 @@ func (s *memberStopper) stopWhenDispensable(writing context.Context, stall error
 		case !told:
 			s.log.Warn("this node waits for its disk, because no other node could take over", "why", stall)
 		}
-		sleep.SleepToSecond(writing)
+		timing.SleepToSecond(writing)
 	}
 }
 

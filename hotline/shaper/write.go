@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 )
 
 // Class is the rank of a frame on a narrow line. A lower class is sent first, and frames of one
@@ -128,7 +128,7 @@ func (l *line) wakeNextWriter() {
 	if len(l.writers) == 0 {
 		return
 	}
-	wake.Wake(l.writers[0].wake)
+	timing.Wake(l.writers[0].wake)
 }
 
 // awaitTurnToWrite waits for a frame's turn on the line, and returns the size of the next chunk to

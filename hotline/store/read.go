@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 )
 
 // Entries reads a range of entries from the log files, in order. It stops at the end of the files.
@@ -34,7 +34,7 @@ func (s *Store) DamageSuspected() <-chan struct{} { return s.suspect }
 
 func (s *Store) requestScrubIfCorrupt(err error) error {
 	if errors.Is(err, tlog.ErrCorrupt) {
-		wake.Wake(s.suspect)
+		timing.Wake(s.suspect)
 	}
 	return err
 }

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 )
@@ -68,7 +68,7 @@ const documentsMaxAge = time.Minute
 func (c *Client) refreshDocuments(ctx context.Context, maxAge time.Duration) (*officer.Session, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if elapsed.Since(c.renewed) < maxAge || c.session.Self.Has(hotline.Reporter) {
+	if timing.Since(c.renewed) < maxAge || c.session.Self.Has(hotline.Reporter) {
 		// Nodes do not send documents to a key with the reporter role.
 		return c.session, nil
 	}

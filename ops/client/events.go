@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/fault"
 )
 
@@ -85,7 +85,7 @@ func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest
 			c.reportNonFatalError(fmt.Errorf("no events for now, still trying: %s", fault.Explain(err).Text))
 			warned = true
 		}
-		sleep.Sleep(ctx, hotline.DeskRetry)
+		timing.Sleep(ctx, hotline.DeskRetry)
 	}
 }
 

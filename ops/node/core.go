@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/composer"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/documents"
@@ -134,7 +134,7 @@ func (n *Node) delayWrite() {
 // fetchHistoryFlushStoreLoop runs once a second until ctx ends. It fetches the entries that a
 // restored snapshot left out, and flushes the store's files.
 func (n *Node) fetchHistoryFlushStoreLoop(ctx context.Context) {
-	for ; ctx.Err() == nil; sleep.SleepToSecond(ctx) {
+	for ; ctx.Err() == nil; timing.SleepToSecond(ctx) {
 		err := n.group.FetchHistory(ctx)
 		n.hold.CheckClock()
 		n.heads.LogMaySignChanges()

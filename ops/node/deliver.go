@@ -16,9 +16,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
@@ -168,10 +167,10 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 		s.log.Warn("outbox is full; the ledger keeps the statement", "peer", e.Peer, "id", e.ID.Short())
 	}
 	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
-		wake.Wake(s.relayNow)
+		timing.Wake(s.relayNow)
 	}
 	x.startDueAttempts()
-	wake.Wake(x.wake) // the next attempt may be due earlier now
+	timing.Wake(x.wake) // the next attempt may be due earlier now
 }
 
 func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
@@ -179,10 +178,10 @@ func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
 		x.mu.Unlock()
-		wake.Wake(x.wake)
+		timing.Wake(x.wake)
 		if e.LostLog {
 			x.redelivery.lateReceipt.Store(true)
-			wake.Wake(x.redelivery.wake)
+			timing.Wake(x.redelivery.wake)
 		}
 	}
 }
@@ -199,9 +198,9 @@ func (s *senders) reconfigureAndOfferDocuments() {
 		x.mu.Lock()
 		x.outbox.Configure(terms, paths)
 		x.mu.Unlock()
-		wake.Wake(x.wake)
-		wake.Wake(x.documentsChanged)
-		wake.Wake(x.redelivery.wake)
+		timing.Wake(x.wake)
+		timing.Wake(x.documentsChanged)
+		timing.Wake(x.redelivery.wake)
 	}
 }
 
@@ -230,7 +229,7 @@ func (x *sender) run() {
 		at, ok := x.outbox.Wake(now)
 		x.mu.Unlock()
 		if ok { // wake at least once a second to notice clock jumps
-			timer.Reset(min(max(time.Duration(at-x.now())*time.Millisecond, time.Millisecond), sleep.ToSecond()))
+			timer.Reset(min(max(time.Duration(at-x.now())*time.Millisecond, time.Millisecond), timing.ToSecond()))
 		}
 		loop.Wait()
 		select {
@@ -273,7 +272,7 @@ func (x *sender) attemptDelivery(a link.Attempt) link.Outcome {
 		x.outbox.Prefer(slices.IndexFunc(x.roster.Get().NodesOf(x.peer), is), x.now())
 	}
 	x.mu.Unlock()
-	wake.Wake(x.wake)
+	timing.Wake(x.wake)
 	return out
 }
 
@@ -393,8 +392,8 @@ func (dl *deliverer) notifyPathChange(to hotline.Party, path int, up bool) {
 		x.outbox.PathFailed(path, dl.now())
 	}
 	x.mu.Unlock()
-	wake.Wake(x.wake)
+	timing.Wake(x.wake)
 	if up {
-		wake.Wake(x.documentsChanged)
+		timing.Wake(x.documentsChanged)
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/integrity"
@@ -226,7 +226,7 @@ func (n *Node) TakeReceipt(peer hotline.Party, id hotline.ID, i uint64, receipt 
 func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 	for n.peers.deliverer.current.Load() == nil && n.ctx.Err() == nil {
 		// its term may just have begun
-		sleep.Sleep(n.ctx, time.Millisecond)
+		timing.Sleep(n.ctx, time.Millisecond)
 	}
 	x := n.peers.deliverer.current.Load().senderFor(peer)
 	x.mu.Lock()
@@ -241,7 +241,7 @@ func (n *Node) Crowd(peer hotline.Party) (clear func()) {
 	}
 	return func() {
 		for !x.pool.full.Load() && n.ctx.Err() == nil {
-			sleep.Sleep(n.ctx, time.Millisecond)
+			timing.Sleep(n.ctx, time.Millisecond)
 		}
 		x.mu.Lock()
 		defer x.mu.Unlock()

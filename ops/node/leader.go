@@ -9,9 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pager"
@@ -78,7 +77,7 @@ func (l *leader) enqueueEffects(list []ledger.Effect) {
 	select {
 	case l.effects <- list:
 	default:
-		wake.Wake(l.overflow)
+		timing.Wake(l.overflow)
 	}
 }
 
@@ -136,7 +135,7 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 			}
 			continue
 		}
-		wake.Wake(tick)
+		timing.Wake(tick)
 	}
 }
 
@@ -149,7 +148,7 @@ const retryInterval = 5 * time.Second
 // leader that gave up would block its group.
 func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 	maySign := true
-	for logged := false; ctx.Err() == nil; sleep.Sleep(ctx, group.RetryPause) {
+	for logged := false; ctx.Err() == nil; timing.Sleep(ctx, group.RetryPause) {
 		// A leader that may not sign has proposed nothing since its last barrier. More barriers
 		// would keep its followers catching up, and so hide that they cannot sign either.
 		var err error
@@ -185,7 +184,7 @@ func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 // Any other leader that cannot sign stays: its successor would have the same log, might not have
 // heard of the lost entries, and would fork it.
 func (l *leader) handOverIfRestored(ctx context.Context) {
-	if !l.unconfirmed() || len(l.group.OtherNodes()) == 0 || !sleep.Sleep(ctx, time.Second) {
+	if !l.unconfirmed() || len(l.group.OtherNodes()) == 0 || !timing.Sleep(ctx, time.Second) {
 		return
 	}
 	if err := l.group.TransferLeadership(ctx); err != nil {
@@ -277,7 +276,7 @@ func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 		case <-timer.C:
 			l.commitTimeIfDeadlinePassed(ctx)
 		}
-		wait := sleep.ToSecond()
+		wait := timing.ToSecond()
 		if due, ok := l.store.NextDeadline(); ok {
 			wait = min(max(time.Duration(due-l.now())*time.Millisecond, 0), wait)
 		}
@@ -292,7 +291,7 @@ func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 		return
 	}
 	if l.maySign() != nil { // the deadline fires once signing is possible, and keeps its due time
-		sleep.SleepToSecond(ctx)
+		timing.SleepToSecond(ctx)
 		return
 	}
 	c := &ledger.Command{Type: ledger.Tick}
@@ -303,11 +302,11 @@ func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 	case ctx.Err() != nil:
 	case err != nil:
 		l.log.Warn("a deadline could not be committed yet", "due", due, "why", err)
-		sleep.Sleep(ctx, group.RetryPause)
+		timing.Sleep(ctx, group.RetryPause)
 	case r.Time < due && pending && next <= due:
 		// No quorum of clocks confirms this node's time, so the deadline has to wait.
 		l.group.ReportNoClockQuorum(c)
-		sleep.Sleep(ctx, group.RetryPause)
+		timing.Sleep(ctx, group.RetryPause)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/reminder"
 	"example.org/hotline/ops/party/config"
@@ -246,7 +246,7 @@ func (n *Node) Registry() *prometheus.Registry { return n.metrics.registry }
 // node is stuck and its group can do without it.
 func (n *Node) Alive() {
 	n.store.View(func(*ledger.State) {})
-	for n.local.handOver.ShouldRestart(n.ctx) && sleep.SleepToSecond(n.ctx) {
+	for n.local.handOver.ShouldRestart(n.ctx) && timing.SleepToSecond(n.ctx) {
 	}
 }
 

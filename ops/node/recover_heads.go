@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // takeHeld gives the node the answers that have come as files.
@@ -41,7 +41,7 @@ func (r *recoverer) awaitHeads(ctx context.Context, n *Node, wait time.Duration)
 	mayAnswer := func(p hotline.Party) bool {
 		return r.docs.Directory(p) != nil && r.docs.Directory(p).KeepsLog() && !settled[p]
 	}
-	for n.group.AwaitLog(ctx); ; sleep.Sleep(ctx, 100*time.Millisecond) {
+	for n.group.AwaitLog(ctx); ; timing.Sleep(ctx, 100*time.Millisecond) {
 		if n.heads.CopyPeerHeadsTo(r.record); ctx.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
 			return
 		}

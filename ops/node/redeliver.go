@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -121,7 +121,7 @@ func (x *sender) redeliverAll(firstOfGeneration *hotline.SignedDirectory, list [
 			return out == link.Receipted || out == link.Refused
 		})
 		x.redelivery.setProgress(firstOfGeneration, list, refused)
-		if len(list) == 0 || !sleep.Sleep(x.pool.ctx, redeliverPause) {
+		if len(list) == 0 || !timing.Sleep(x.pool.ctx, redeliverPause) {
 			return
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
 	"example.org/hotline/ops/node/internal/roster"
@@ -97,7 +97,7 @@ func (rl *relay) run(ctx context.Context) {
 // if ctx ends first.
 func (rl *relay) awaitTickOrFlash(ctx context.Context) bool {
 	select {
-	case <-time.After(sleep.ToSecond()):
+	case <-time.After(timing.ToSecond()):
 	case <-rl.wake:
 	case <-ctx.Done():
 	}

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/addresses"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/backups"
@@ -175,7 +175,7 @@ func (n *Node) startAfterReplay(loop func(context.Context)) {
 
 // replay tries to catch up with the group until it succeeds once, or ctx ends.
 func (n *Node) replay(ctx context.Context) {
-	for n.group.CatchUp(ctx) != nil && sleep.SleepToSecond(ctx) {
+	for n.group.CatchUp(ctx) != nil && timing.SleepToSecond(ctx) {
 	}
 }
 

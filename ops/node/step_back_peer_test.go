@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node"
 )
 
@@ -81,7 +81,7 @@ func startHostilePeer(w *network, h hostility) *hostilePeer {
 
 	var flapping sync.WaitGroup
 	flapping.Go(func() {
-		for h == inventsHeadsAndFlaps && sleep.Sleep(t.Context(), 2*time.Second) {
+		for h == inventsHeadsAndFlaps && timing.Sleep(t.Context(), 2*time.Second) {
 			p.line.SetPeers(nil)
 			p.line.SetPeers(peers)
 		}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
@@ -101,7 +101,7 @@ var ErrOutdated = errors.New("the review is out of date")
 
 // CheckActAge refuses what was prepared at made, if that is longer ago than [ActLifetime].
 func CheckActAge(made, now time.Time) error {
-	if elapsed.Between(made, now) <= ActLifetime {
+	if timing.Between(made, now) <= ActLifetime {
 		return nil
 	}
 	return fault.WithCause(fault.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(ActLifetime)), ErrOutdated)

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 )
@@ -41,7 +41,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		if slices.ContainsFunc(v.Peers, func(p desk.PeerView) bool { return p.Party == to && p.Link == desk.LinkUp }) {
 			break
 		}
-		if !sleep.Sleep(ctx, trialPause) {
+		if !timing.Sleep(ctx, trialPause) {
 			return nil, fault.Refuse(fault.CodeUnreachable,
 				"hotline line shows why each path fails: check its nodes, both firewalls, and the proxy if you use one",
 				"the line to %s is down, and no test was sent", to)
@@ -73,7 +73,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 		// The pause inflates the measured time, so keep it a small fraction of the time so far.
 		// Waiting for an event would be less exact: a follower emits it only after the leader's
 		// next heartbeat.
-		if !sleep.Sleep(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
+		if !timing.Sleep(ctx, min(max(s.session.Now().Sub(begin)/20, time.Millisecond), trialPause)) {
 			return nil, fault.Refuse(fault.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}

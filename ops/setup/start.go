@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/config"
@@ -219,7 +219,7 @@ func (n *Node) sendTestPagesOnceJoined(ctx context.Context, cfg *config.Config, 
 			n.sendTestPages(ctx, cfg, dir)
 			return
 		}
-		if checkHealth(patience, cfg) != nil || !sleep.Sleep(patience, 100*time.Millisecond) {
+		if checkHealth(patience, cfg) != nil || !timing.Sleep(patience, 100*time.Millisecond) {
 			break
 		}
 	}
@@ -297,7 +297,7 @@ func (n *Node) awaitHealthy(ctx context.Context, cfg *config.Config, ended <-cha
 			return fmt.Errorf("hotlined ended: %w", why)
 		default:
 		}
-		if !sleep.Sleep(ctx, 100*time.Millisecond) {
+		if !timing.Sleep(ctx, 100*time.Millisecond) {
 			return err
 		}
 	}

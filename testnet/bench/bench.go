@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/network"
 )
@@ -335,7 +335,7 @@ func (b *runner) measureIdle(ctx context.Context, w *network.Network) error {
 		if err != nil {
 			return err
 		}
-		if !sleep.Sleep(ctx, b.count.idle) {
+		if !timing.Sleep(ctx, b.count.idle) {
 			return context.Cause(ctx)
 		}
 		after, err := resourceUsageByNode(w)

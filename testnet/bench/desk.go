@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/testnet/network"
 )
@@ -110,7 +110,7 @@ func timeSubmissions(ctx context.Context, o *network.Officer, count int) (float6
 			return 0, err
 		}
 		sum += time.Since(began)
-		sleep.Sleep(ctx, 30*time.Millisecond) // so that the next one does not wait for this one's receipt
+		timing.Sleep(ctx, 30*time.Millisecond) // so that the next one does not wait for this one's receipt
 	}
 	return ToMilliseconds(sum) / float64(count), nil
 }

@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/network"
 )
 
@@ -167,7 +167,7 @@ func draftedAlert(out []byte) string {
 
 // timeCommand runs an officer's command, and then await.
 func (e *everyoneBench) timeCommand(ctx context.Context, post, line string, await func() error) (out []byte, s shares, err error) {
-	defer sleep.Sleep(ctx, e.count.idle/10) // so that the next measurement finds the node at rest
+	defer timing.Sleep(ctx, e.count.idle/10) // so that the next measurement finds the node at rest
 	spent, err := processorTimes(func() (err error) {
 		began := time.Now()
 		if out, s.command, err = runCommand(ctx, e.sender.Officer(post), e.program,

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/network"
 )
 
@@ -79,7 +79,7 @@ func timeRuns(ctx context.Context, n int, rest time.Duration, f func() error) ([
 	list := make([]float64, 0, n)
 	for range n {
 		if rest > 0 {
-			sleep.Sleep(ctx, rest)
+			timing.Sleep(ctx, rest)
 		}
 		began := time.Now()
 		if err := f(); err != nil {

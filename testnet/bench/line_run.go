@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/wan"
@@ -216,7 +216,7 @@ func retryUntilNil(ctx context.Context, ask func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, lineWait)
 	defer cancel()
 	for err := ask(); err != nil; err = ask() {
-		if !sleep.Sleep(ctx, 100*time.Millisecond) {
+		if !timing.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("%w: %w", err, context.Cause(ctx))
 		}
 	}
@@ -270,7 +270,7 @@ func (r *lineRun) measure(ctx context.Context) error {
 // every phase.
 func (r *lineRun) pauseBetweenMessages(ctx context.Context) {
 	const shortest = 100 * time.Millisecond
-	sleep.Sleep(ctx, shortest+r.TimeFor(r.frameSize)+rand.N(shortest+r.TimeFor(2*r.frameSize)))
+	timing.Sleep(ctx, shortest+r.TimeFor(r.frameSize)+rand.N(shortest+r.TimeFor(2*r.frameSize)))
 }
 
 func (r *lineRun) measureNATS(ctx context.Context) {
@@ -284,7 +284,7 @@ func (r *lineRun) measureNATS(ctx context.Context) {
 		if r.nats = append(r.nats, ToMilliseconds(took)); err != nil {
 			r.nats, r.natsErr = nil, err
 		}
-		sleep.Sleep(ctx, r.Delay) // matches the time that Hotline waits for its receipt
+		timing.Sleep(ctx, r.Delay) // matches the time that Hotline waits for its receipt
 		r.pauseBetweenMessages(ctx)
 	}
 }

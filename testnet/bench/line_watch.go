@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/network"
 )
 
@@ -37,7 +37,7 @@ func watchFlashes(ctx context.Context, p *network.Party, of desk.EventType) (*fl
 	ctx, w.stop = context.WithCancel(ctx)
 	go func() {
 		defer close(w.events)
-		for again := true; again; again = sleep.Sleep(ctx, network.WatchPause) {
+		for again := true; again; again = timing.Sleep(ctx, network.WatchPause) {
 			// A desk drops its connection if the machine stalls. The watch then restarts, and await
 			// reports errMissed.
 			_ = w.officer.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {

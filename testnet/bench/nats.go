@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/wan"
 )
 
@@ -80,7 +80,7 @@ func (p *natsPair) createStreams(ctx context.Context, sites *wan.Net, nodes int)
 	} {
 		for err := step(); err != nil; err = step() {
 			// the servers may still be electing or connecting
-			if !sleep.Sleep(ctx, time.Second/2) {
+			if !timing.Sleep(ctx, time.Second/2) {
 				return fmt.Errorf("%w: %w", err, context.Cause(ctx))
 			}
 		}

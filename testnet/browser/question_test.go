@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/browser"
 	"example.org/hotline/testnet/network"
 )
@@ -177,7 +177,7 @@ func (b *bed) holds(p *network.Party, id string) *network.Party {
 				b.Fatal(err)
 			}
 			return b.Party(st.Header.From)
-		} else if hotline.CodeOf(err) != hotline.CodeNotFound || !sleep.Sleep(b.Context(), 100*time.Millisecond) {
+		} else if hotline.CodeOf(err) != hotline.CodeNotFound || !timing.Sleep(b.Context(), 100*time.Millisecond) {
 			b.Fatalf("statement %s at %s: %v", id, p.Code, err)
 		}
 	}

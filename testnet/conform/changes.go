@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/light"
 )
 
@@ -287,7 +287,7 @@ func (s *session) deliverDuring(ctx context.Context, event func(context.Context)
 	during, end := context.WithCancel(ctx)
 	var sender sync.WaitGroup
 	sender.Go(func() {
-		for len(list) < maxDuring && open == nil && sleep.Sleep(during, light.RetryPause) {
+		for len(list) < maxDuring && open == nil && timing.Sleep(during, light.RetryPause) {
 			d := s.us.Tender(aService(s))
 			if r, err := s.us.Deliver(during, d); err == nil {
 				list = append(list, receipted{d, r})

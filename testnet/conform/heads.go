@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/light"
 )
 
@@ -128,7 +128,7 @@ func (s *session) provenHead(ctx context.Context) error {
 	}
 	const what = "the code busy from a log that lacks a proven head"
 	q := s.us.Tender(s.text()).Question()
-	for until := time.Now().Add(silence); time.Now().Before(until) && sleep.Sleep(ctx, light.RetryPause); {
+	for until := time.Now().Add(silence); time.Now().Before(until) && timing.Sleep(ctx, light.RetryPause); {
 		a, err := light.AskOn(ctx, conn, q)
 		switch {
 		case errors.Is(err, light.ErrNoAnswer):

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/light"
 )
 
@@ -24,7 +24,7 @@ func (s *session) retry(ctx context.Context, try func(context.Context) error) er
 	ctx, cancel := context.WithTimeout(ctx, s.Wait)
 	defer cancel()
 	last := fmt.Errorf("nothing within %v", s.Wait)
-	for again := true; again; again = sleep.Sleep(ctx, light.RetryPause) {
+	for again := true; again; again = timing.Sleep(ctx, light.RetryPause) {
 		err := try(ctx)
 		if err == nil {
 			return nil

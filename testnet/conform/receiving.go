@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/light"
 )
 
@@ -181,7 +181,7 @@ func (s *session) keyTime(ctx context.Context) error {
 	if err := s.expectCode(ctx, "a directory with new officers", &link.Question{Document: directory}, ""); err != nil {
 		return err
 	}
-	sleep.Sleep(ctx, time.Until(time.UnixMilli(int64(turn+second/2))))
+	timing.Sleep(ctx, time.Until(time.UnixMilli(int64(turn+second/2))))
 	return cmp.Or(within("its key was valid at its entry, and has expired since", s.accepts(ctx, beforeExpiry)),
 		within("its key was valid at its entry, and was revoked since", s.accepts(ctx, beforeRevocation)),
 		s.expectRefusal(ctx, "a text whose key became valid only after its entry", tooEarly.Question()))

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/network"
 )
 
@@ -113,7 +113,7 @@ func countElections(ctx context.Context, nodes ...*network.Node) (int, error) {
 	if before == 0 {
 		return 0, fmt.Errorf("the group works, but no node's log says %q", line)
 	}
-	sleep.Sleep(ctx, farWatch)
+	timing.Sleep(ctx, farWatch)
 	after, err := terms()
 	return after - before, err
 }

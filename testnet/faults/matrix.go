@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/network"
 )
 
@@ -172,7 +172,7 @@ func (m *matrixRound) injectFault(ctx context.Context, s *step) (faultRemoved ch
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
 	faultRemoved = make(chan error, 1)
 	go func() { // The caller of injectFault waits for this goroutine.
-		sleep.Sleep(ctx, lasts)
+		timing.Sleep(ctx, lasts)
 		faultRemoved <- m.blow.end(m.victim, ctx)
 	}()
 	return faultRemoved, nil

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/network"
 )
@@ -54,7 +54,7 @@ func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *di
 	defer end()
 	err = x.runDuringSubmit(ctx, st, func() error {
 		if moment == 3 {
-			sleep.Sleep(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
+			timing.Sleep(ctx, time.Duration(x.chance.Int64N(int64(20*time.Millisecond))))
 		} else if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", ear.Name, on), network.EventMatcher(on,
 			st.ID)); err != nil {
 			return err

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/testnet/network"
 )
 
@@ -80,10 +80,10 @@ func (x *Trial) timeAlertAcrossLeaderKill(ctx context.Context,
 		killed = make(chan error, 1)
 		submission := time.Now().Add(max(0, -kill))
 		go func() { // The function waits for this goroutine before it returns.
-			sleep.Sleep(ctx, time.Until(submission.Add(kill)))
+			timing.Sleep(ctx, time.Until(submission.Add(kill)))
 			killed <- leader.Kill()
 		}()
-		sleep.Sleep(ctx, time.Until(submission))
+		timing.Sleep(ctx, time.Until(submission))
 	})
 	if killed != nil {
 		err = cmp.Or(err, <-killed)

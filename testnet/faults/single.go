@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/network"
 )
@@ -211,7 +211,7 @@ func (s *scene) pageBothParties(ctx context.Context) error {
 			return err
 		}
 	}
-	sleep.Sleep(ctx, reactionTime)
+	timing.Sleep(ctx, reactionTime)
 	return ctx.Err()
 }
 

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // protocols prefers the link without envelopes and files, which only an owner can serve.
@@ -118,7 +118,7 @@ func (p *Party) greet(ctx context.Context, conn *quic.Conn) (err error) {
 		return fmt.Errorf("hello: %w", err)
 	}
 	p.workers.Go(func() {
-		for sleep.Sleep(conn.Context(), link.HelloInterval) {
+		for timing.Sleep(conn.Context(), link.HelloInterval) {
 			_, _ = AskOn(p.life, conn, p.Hello(code)) // a light party does not judge silence
 		}
 	})
@@ -225,7 +225,7 @@ func AskOn(ctx context.Context, conn *quic.Conn, q *link.Question) (*link.Answer
 func (p *Party) Ask(ctx context.Context, to hotline.Party, q *link.Question) (last *link.Answer, err error) {
 	later := []hotline.Code{hotline.CodeBusy, hotline.CodeNotLeader, hotline.CodeUnknown}
 	err = fmt.Errorf("%w: no connection with %s", ErrNoAnswer, to)
-	for again := true; again; again = sleep.Sleep(ctx, RetryPause) {
+	for again := true; again; again = timing.Sleep(ctx, RetryPause) {
 		conns := p.Conns(to)
 		if len(conns) == 0 {
 			continue

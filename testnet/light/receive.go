@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // maxEntries limits what peers can make a party keep in memory.
@@ -179,7 +179,7 @@ func (p *Party) deliverLineReply(test *hotline.Statement, cause uint64) {
 	h := p.Header(hotline.KindLineReply, hotlinetest.To(test.Header.From), hotlinetest.Re(test.ID))
 	h.Status, h.Precedence, h.Cause = test.Header.Status, test.Header.Precedence, cause
 	d := p.Tender(p.Make(h, &hotline.LineTest{Serial: cause, Node: p.Node()}))
-	for again := true; again; again = sleep.Sleep(ctx, RetryPause) {
+	for again := true; again; again = timing.Sleep(ctx, RetryPause) {
 		if _, err := p.Deliver(ctx, d); hotline.CodeOf(err) != hotline.CodeNeed {
 			return
 		}

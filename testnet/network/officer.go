@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -320,7 +320,7 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 		for ctx.Err() == nil {
 			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}},
 				func(r *desk.Reply) error { return w.receive(ctx, r) })
-			sleep.Sleep(ctx, WatchPause)
+			timing.Sleep(ctx, WatchPause)
 		}
 	}()
 	_, err := w.Wait(ctx, "the watch of "+o.Name+" begins",

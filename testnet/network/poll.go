@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // PollUntil polls ask until it returns nil, for at most WaitLimit. Polling is needed because some
@@ -26,7 +26,7 @@ func PollEvery(ctx context.Context, pause time.Duration, description string, che
 		if err == nil {
 			return nil
 		}
-		if !sleep.Sleep(ctx, pause) {
+		if !timing.Sleep(ctx, pause) {
 			return fmt.Errorf("waiting until %s: %w: %w", description, err, context.Cause(ctx))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/officer"
@@ -97,7 +97,7 @@ func (p *Partner) completeSetup(ctx context.Context, party setup.Ceremony) error
 				hashOfDraft(party.Dir), strict.Shell(filepath.Dir(p.Public)),
 				strict.Shell(filepath.Join(party.Dir, setup.PublicDir)))
 		}
-		if !sleep.Sleep(ctx, partnerPause) {
+		if !timing.Sleep(ctx, partnerPause) {
 			return nil
 		}
 	}
@@ -149,7 +149,7 @@ func (p *Partner) runNode(ctx context.Context, partyDir, partyCode string) (err 
 		return err
 	}
 	defer s.Close()
-	for sleep.Sleep(ctx, partnerPause) {
+	for timing.Sleep(ctx, partnerPause) {
 		if err := p.acknowledgeAll(ctx, s); err != nil && ctx.Err() == nil {
 			// The error is only reported, because the next poll tries again.
 			p.Tell("%s: %v", partyCode, err)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // Intervals and limits of the daily channel test.
@@ -60,7 +60,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		}
 		first := slices.MinFunc(plans, func(a, b *testPlan) int { return a.next().Compare(b.next()) })
 		if wait := time.Until(first.next()); wait > 0 {
-			sleep.Sleep(ctx, min(wait, firstProbe)) // a page may fail meanwhile
+			timing.Sleep(ctx, min(wait, firstProbe)) // a page may fail meanwhile
 		} else {
 			p.runTest(ctx, t, first)
 		}
@@ -155,7 +155,7 @@ func (p *Pager) runTest(ctx context.Context, t Tests, x *testPlan) {
 func retry(ctx context.Context, attempt func() Attempt) Attempt {
 	for try := 1; ; try++ {
 		a := attempt()
-		if a.Result == hotline.PageTaken || errors.Is(a.Err, errQueued) || try == testAttempts || !sleep.Sleep(ctx, testPause) {
+		if a.Result == hotline.PageTaken || errors.Is(a.Err, errQueued) || try == testAttempts || !timing.Sleep(ctx, testPause) {
 			return a
 		}
 	}
@@ -199,7 +199,7 @@ func (f *faultPage) report(ctx context.Context) {
 	for name, n := range f.open {
 		if _, again := f.pager.Lasting(name); again > 0 {
 			f.refreshers.Go(func() {
-				for sleep.Sleep(ctx, again) {
+				for timing.Sleep(ctx, again) {
 					f.send(ctx, n, name)
 				}
 			})

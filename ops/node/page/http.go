@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/request"
 )
@@ -130,7 +130,7 @@ func (h *httpChannel) openAndEnd(ctx context.Context, n *Notice) error {
 	graceful, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() {
-		sleep.Sleep(graceful, testGrace)
+		timing.Sleep(graceful, testGrace)
 		cancel()
 	})
 	defer stop()

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/page/internal/call"
 	"example.org/hotline/ops/node/page/internal/contain"
 	"example.org/hotline/ops/party/config"
@@ -216,7 +216,7 @@ func (t *telephone) callOrJoin(ctx context.Context, n *Notice, number string) er
 			return c.err
 		}
 		if !outranks && c.notice == n {
-			sleep.Sleep(ctx, redialPause) // the more urgent page calls first
+			timing.Sleep(ctx, redialPause) // the more urgent page calls first
 		}
 	}
 	return ctx.Err()
@@ -239,7 +239,7 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 		return contain.ContainPanic(func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) })
 	}
 	c.err = t.unlessRefused(n, number, dial)
-	if call.MissedCall(c.err) && (n.isUrgent() || n.Event == Test) && sleep.Sleep(ctx, redialPause) {
+	if call.MissedCall(c.err) && (n.isUrgent() || n.Event == Test) && timing.Sleep(ctx, redialPause) {
 		c.err = t.unlessRefused(n, number, dial)
 	}
 	c.abandoned = c.err != nil && ctx.Err() != nil

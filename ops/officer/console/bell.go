@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/console/internal/session"
 )
 
@@ -21,7 +21,7 @@ func (c *Console) handleSoundHeartbeat(w http.ResponseWriter, _ *http.Request) {
 
 // bellLoop checks each second whether the terminal has to ring, until ctx ends.
 func (c *Console) bellLoop(ctx context.Context) {
-	for sleep.Sleep(ctx, time.Second) {
+	for timing.Sleep(ctx, time.Second) {
 		c.ringIfNoBrowserListens()
 	}
 }

@@ -16,8 +16,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/docs/handbook"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
@@ -205,7 +205,7 @@ func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 // keepFormKeyLoop follows the key of the forms, which changes with the group's sealing keys.
 func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[session.Session]) {
 	first := true
-	for ok := true; ok; ok = sleep.Sleep(ctx, session.RenewEvery) {
+	for ok := true; ok; ok = timing.Sleep(ctx, session.RenewEvery) {
 		i := current.Load()
 		key, known := fetchFormKey(ctx, i)
 		if !known {

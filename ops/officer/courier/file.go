@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -283,7 +283,7 @@ func (s *Courier) AwaitFile(ctx context.Context, id string) error {
 	st, f, err := s.findAttachedFile(ctx, id)
 	for whole := false; err == nil; {
 		whole, err = s.hasArrived(ctx, st, f)
-		if whole || err != nil || !sleep.Sleep(ctx, time.Second) {
+		if whole || err != nil || !timing.Sleep(ctx, time.Second) {
 			break
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -110,7 +110,7 @@ func (s *Connection) UploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 		}
 		if r.Keep.Held > held {
 			tries = 0
-		} else if tries++; tries == uploadTries || !sleep.Sleep(ctx, hotline.DeskRetry) {
+		} else if tries++; tries == uploadTries || !timing.Sleep(ctx, hotline.DeskRetry) {
 			return fault.Say(hotline.CodeBusy, "hotline status shows the nodes", "file-refused")
 		}
 		held = min(r.Keep.Held, f.Size)
@@ -425,7 +425,7 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 			lost(err)
 			s.findMovedNodes(err)
 		}
-		sleep.Sleep(ctx, pause)
+		timing.Sleep(ctx, pause)
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/indicators/spared"
 )
 
@@ -80,7 +80,7 @@ func (l *sparedList) untilChanged(ctx context.Context, work func(context.Context
 func (l *sparedList) awaitChange(ctx context.Context) *spared.List {
 	same := func(a, b *spared.List) bool { return a == b || a.Err() != nil && faultOf(a) == faultOf(b) }
 	previous := l.latest
-	for sleep.Sleep(ctx, listPoll) {
+	for timing.Sleep(ctx, listPoll) {
 		version := l.file.List()
 		if same(version, previous) && !same(version, l.latest) {
 			return version

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
 )
@@ -117,7 +117,7 @@ func (t *target) deliverAndRetry(ctx context.Context) error {
 		}
 		t.pause = min(max(2*t.pause, minPause), maxPause)
 		t.log.Error("the target fails; its statements wait in the log", "why", err, "retry", t.pause)
-		if !sleep.Sleep(ctx, t.pause) {
+		if !timing.Sleep(ctx, t.pause) {
 			return nil
 		}
 	}
@@ -132,7 +132,7 @@ func (t *target) deliverAll(ctx context.Context,
 			err = cmp.Or(t.confirmRole(ctx), err)
 		}
 		// The pause lets the nodes close the connections that still have the former role.
-		if !errors.Is(err, errNewDirectory) || !sleep.Sleep(ctx, minPause) {
+		if !errors.Is(err, errNewDirectory) || !timing.Sleep(ctx, minPause) {
 			return err
 		}
 	}

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
@@ -171,7 +171,7 @@ func awaitReceiptsOfReport(ctx context.Context, s *cli.Session, r *recovery.Reco
 			}
 		}
 		mayCome := func(p desk.PeerView) bool { return p.Link == desk.LinkUp && slices.Contains(waiting, p.Party) }
-		if !slices.ContainsFunc(status.Peers, mayCome) || !sleep.Sleep(patience, hotline.DeskRetry) {
+		if !slices.ContainsFunc(status.Peers, mayCome) || !timing.Sleep(patience, hotline.DeskRetry) {
 			slices.Sort(r.Told)
 			return waiting, ctx.Err()
 		}

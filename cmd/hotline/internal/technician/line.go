@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
@@ -102,7 +102,7 @@ const proxyTestWait = 15 * time.Second
 func reportProxyTest(ctx context.Context, s *cli.Session, to hotline.Party, before desk.PathView) {
 	ctx, cancel := context.WithTimeout(ctx, proxyTestWait)
 	defer cancel()
-	for sleep.Sleep(ctx, 200*time.Millisecond) {
+	for timing.Sleep(ctx, 200*time.Millisecond) {
 		nodes, err := s.Client.Paths(ctx, desk.PathsRequest{Party: to})
 		if proxy := newestProxyTest(nodes); err == nil && proxy.Tested > before.Tested {
 			if proxy.State == desk.PathFails {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/view"
@@ -94,7 +94,7 @@ func fetchProof(ctx context.Context, s *cli.Session, id string, f *proofFile) (*
 			fmt.Fprintf(s.Err, "waiting for a cosignature of entry %d: %s\n", v.Index, advice)
 			told = advice
 		}
-		if !sleep.Sleep(ctx, hotline.RecordFresh) {
+		if !timing.Sleep(ctx, hotline.RecordFresh) {
 			// The node refreshes its cosigned checkpoint only at this interval.
 			return nil, ctx.Err()
 		}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
@@ -83,7 +83,7 @@ func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- view.Overview)
 			var slow view.Overview
 			AddSlowParts(ctx, w.Session, &slow, status)
 			sendUnlessCanceled(ctx, results, slow)
-			sleep.Sleep(ctx, slowPartsPause)
+			timing.Sleep(ctx, slowPartsPause)
 		case <-ctx.Done():
 			return
 		}

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/flood"
@@ -141,7 +141,7 @@ func (w *Watch) Run(ctx context.Context) error {
 		case w.slow = <-slow:
 		case <-tick.C:
 			// No event reports a finding, or that a draft or a reject has expired.
-			if w.stale || w.lost == nil && elapsed.Between(w.asked, w.Now()) >= ringEvery {
+			if w.stale || w.lost == nil && timing.Between(w.asked, w.Now()) >= ringEvery {
 				w.Refresh(ctx)
 			}
 			w.RingIfDue()

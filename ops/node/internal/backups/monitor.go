@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -87,7 +87,7 @@ func OpenMonitor(cfg *config.Config, now func() hotline.Time, log *slog.Logger) 
 
 // Run notes when the alarm begins, until ctx ends, so that a restart does not interrupt it.
 func (m *Monitor) Run(ctx context.Context) {
-	for !m.elsewhere && sleep.Sleep(ctx, time.Minute) {
+	for !m.elsewhere && timing.Sleep(ctx, time.Minute) {
 		m.noteAlarm()
 	}
 }

@@ -30,9 +30,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
@@ -199,7 +198,7 @@ func (b *Board) Run(ctx context.Context) {
 	loop := b.Pulse.Watch("the list of what needs a person")
 	defer loop.End()
 	wasComplete := false
-	for led := b.Now(); sleep.SleepToSecond(ctx); {
+	for led := b.Now(); timing.SleepToSecond(ctx); {
 		loop.Turn()
 		if !wasComplete {
 			loop.Wait() // after a start or a replay there may be years of the log to read
@@ -225,7 +224,7 @@ func (b *Board) Run(ctx context.Context) {
 		b.calls, b.loneCalls, b.leaderless = calls, loneCalls, f.Now-led >= leaderWait
 		b.mu.Unlock()
 		if len(due) > 0 {
-			wake.Wake(b.due)
+			timing.Wake(b.due)
 			b.Notify(pageEffects(due, f.Now))
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -62,7 +62,7 @@ type HandOver struct {
 // RunWhileStuck gives up the lead whenever this node has it and is stuck, until ctx ends. Raft may
 // elect a stuck node again, so it runs on every node.
 func (h *HandOver) RunWhileStuck(ctx context.Context) {
-	for logged := false; sleep.SleepToSecond(ctx); {
+	for logged := false; timing.SleepToSecond(ctx); {
 		err := h.Stuck()
 		if err != nil && !logged {
 			h.Log.Error("this node is stuck", "why", err)
@@ -73,7 +73,7 @@ func (h *HandOver) RunWhileStuck(ctx context.Context) {
 		}
 		h.handTo(ctx, h.firstToAgree(ctx, &group.Request{TakeOver: true}), err.Error())
 		if h.Group.IsLeader() {
-			sleep.Sleep(ctx, searchPause)
+			timing.Sleep(ctx, searchPause)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func (h *HandOver) RunWhileStuck(ctx context.Context) {
 // and a slow disk, until ctx ends. Every commit waits for the leader's disk, but not for each
 // follower's.
 func (h *HandOver) RunWhileDiskIsSlow(ctx context.Context) {
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		if !h.Disk.Slow() || !h.Group.IsLeader() {
 			continue
 		}
@@ -90,7 +90,7 @@ func (h *HandOver) RunWhileDiskIsSlow(ctx context.Context) {
 		if keepsLeading(ctx, h.Group.IsLeader) {
 			continue
 		}
-		sleep.Sleep(ctx, slowDiskPause)
+		timing.Sleep(ctx, slowDiskPause)
 	}
 }
 
@@ -120,7 +120,7 @@ func (h *HandOver) ShouldRestart(ctx context.Context) bool {
 // it for each term as leader. A node that can only dial out wins elections, but no command reaches
 // it.
 func (h *HandOver) RunCallBacks(ctx context.Context) {
-	for age := time.Duration(0); sleep.SleepToSecond(ctx); age += time.Second {
+	for age := time.Duration(0); timing.SleepToSecond(ctx); age += time.Second {
 		if age%callBackPause != 0 || h.firstToAgree(ctx, &group.Request{CallBack: true}) != "" {
 			continue
 		}
@@ -144,7 +144,7 @@ func (h *HandOver) handTo(ctx context.Context, successor, why string) {
 // ends, which a successful hand-over may cause.
 func keepsLeading(ctx context.Context, isLeader func() bool) bool {
 	end := time.Now().Add(successorDelay)
-	for isLeader() && sleep.SleepToSecond(ctx) {
+	for isLeader() && timing.SleepToSecond(ctx) {
 		if time.Now().After(end) {
 			return isLeader()
 		}

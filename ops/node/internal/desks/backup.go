@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // A backup lets a party continue after losing every disk. It holds the log entries, the ledger's
@@ -100,7 +100,7 @@ func (ex *Exporter) awaitCanSign(ctx context.Context) bool {
 	defer cancel()
 	for {
 		err := ex.CanSign()
-		if hotline.CodeOf(err) != hotline.CodeBusy || !sleep.SleepToSecond(ctx) {
+		if hotline.CodeOf(err) != hotline.CodeBusy || !timing.SleepToSecond(ctx) {
 			return err == nil
 		}
 	}

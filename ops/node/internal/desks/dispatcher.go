@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/filestore"
 )
 
@@ -126,7 +126,7 @@ func (d *Dispatcher) refusalOfReads(behind error) error {
 // EndWatchesWhileBehind sends watching desks away from a node that is behind, until ctx ends. No
 // alarm would reach them there.
 func (d *Dispatcher) EndWatchesWhileBehind(ctx context.Context) {
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		// A sound follower may hear of an entry from a peer before it does from its leader.
 		if d.Behind() == nil || d.CatchUp(ctx) != nil {
 			continue

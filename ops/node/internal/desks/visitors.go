@@ -15,8 +15,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
 )
 
@@ -110,7 +110,7 @@ func (v *Visitors) Run(ctx context.Context) {
 			v.Log.Warn("the times at which desks connected cannot be saved", "why", err)
 		}
 	}
-	for save(); sleep.Sleep(ctx, visitsSyncInterval); save() {
+	for save(); timing.Sleep(ctx, visitsSyncInterval); save() {
 		v.update(v.Reports(), &v.Docs.NewestOwnDirectory().Directory, v.Now())
 	}
 	save()

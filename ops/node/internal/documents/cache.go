@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -103,7 +103,7 @@ func SavedSuspended(data string, log *slog.Logger) (ids []string, written time.T
 
 // MarkChanged makes Run write the cache again. It never blocks.
 func (c *DocumentCache) MarkChanged() {
-	wake.Wake(c.changed)
+	timing.Wake(c.changed)
 }
 
 // LastWriteError says why the cache could not be written, or returns "".

@@ -8,7 +8,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // refusalMemory is how long a refusal counts. A node dials the others of its group more often.
@@ -45,7 +45,7 @@ func (g GroupNetwork) Try(ctx context.Context, member string) error {
 	if err != nil {
 		return err
 	}
-	sleep.Sleep(conn.Context(), refusalWait)
+	timing.Sleep(conn.Context(), refusalWait)
 	if wasRefused(conn) {
 		return errKeyRefused
 	}

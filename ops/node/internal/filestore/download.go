@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -21,7 +21,7 @@ func (s *Store) Run(ctx context.Context) {
 	defer wg.Wait()
 	var seen <-chan struct{}
 	var next hotline.Time
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		if grown := s.Ledger.Grown(); grown != seen || s.Now() >= next {
 			seen, next = grown, s.startDownloads(ctx, &wg)
 		}

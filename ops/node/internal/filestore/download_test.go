@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -19,7 +19,7 @@ func TestSlowPieceIsKept(t *testing.T) {
 		store := New(Config{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler), Now: func() hotline.Time { return 1 }})
 		file := fileRef{by: "XA", file: hotline.File{Sealed: &hotline.SealedFile{Hash: hotline.ID{1}, Size: 1 << 20}}}
 		slow := func(ctx context.Context, _ uint64) []byte {
-			if !sleep.Sleep(ctx, 2*timeSlice) {
+			if !timing.Sleep(ctx, 2*timeSlice) {
 				return nil
 			}
 			return make([]byte, piece)

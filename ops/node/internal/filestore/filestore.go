@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/roster"
@@ -195,7 +195,7 @@ func (s *Store) TotalBytes() float64 {
 func (s *Store) Scrub(ctx context.Context, rate int64) {
 	list, err := s.folder.List()
 	for _, f := range list {
-		if !sleep.Sleep(ctx, time.Duration(float64(f.Size)/float64(rate)*float64(time.Second))) {
+		if !timing.Sleep(ctx, time.Duration(float64(f.Size)/float64(rate)*float64(time.Second))) {
 			return
 		}
 		err = errors.Join(err, s.folder.Verify(f.Name))

@@ -29,8 +29,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/confine"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
@@ -133,7 +133,7 @@ func (g *Gateway) Run(ctx context.Context) {
 	defer g.parser.wait()
 	for ctx.Err() == nil {
 		if more := g.Poll(ctx); !more {
-			sleep.Sleep(ctx, pollInterval)
+			timing.Sleep(ctx, pollInterval)
 		}
 	}
 }

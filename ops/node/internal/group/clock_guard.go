@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -56,7 +56,7 @@ func (c *ClockGuard) HandOverIfWrong(ctx context.Context) bool {
 
 // Run repeats HandOverIfWrong until ctx ends: every second, unless the clock is confirmed.
 func (c *ClockGuard) Run(ctx context.Context) {
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		if time.Since(c.confirmed) >= clockCheckEvery || c.group.LacksClockQuorum() {
 			c.HandOverIfWrong(ctx)
 		}

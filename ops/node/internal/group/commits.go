@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/pulse"
 )
 
@@ -14,7 +14,7 @@ import (
 func WatchCommits(ctx context.Context, m *pulse.PulseMonitor, stats func() replica.Stats, slowQuorum func() bool) {
 	loop := m.Watch("the leader's entries, which the other nodes do not confirm")
 	defer loop.End()
-	for applied := uint64(0); sleep.SleepToSecond(ctx); {
+	for applied := uint64(0); timing.SleepToSecond(ctx); {
 		s := stats()
 		if !s.IsLeader || s.Applied >= s.Last || s.Applied != applied || slowQuorum() {
 			loop.Turn()
@@ -26,7 +26,7 @@ func WatchCommits(ctx context.Context, m *pulse.PulseMonitor, stats func() repli
 // WatchLeaders calls changed whenever a leader is elected or re-elected, until ctx ends. The first
 // leader that it sees does not count. It polls once a second, so it may miss a shorter term.
 func WatchLeaders(ctx context.Context, stats func() replica.Stats, changed func()) {
-	for term := uint64(0); sleep.SleepToSecond(ctx); {
+	for term := uint64(0); timing.SleepToSecond(ctx); {
 		s := stats()
 		if s.Leader == "" {
 			continue

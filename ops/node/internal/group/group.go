@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 )
 
 // Config is what a Group needs from its node.
@@ -210,7 +210,7 @@ func (g *Group) ProposeWithRetry(ctx context.Context, c *ledger.Command) error {
 		if err == nil {
 			return RefusalFromResult(r)
 		}
-		if !IsTransient(err) || !sleep.Sleep(ctx, RetryPause) {
+		if !IsTransient(err) || !timing.Sleep(ctx, RetryPause) {
 			return err
 		}
 	}

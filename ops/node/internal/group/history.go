@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // awaitLogTimeout limits the wait for a complete log, and outlasts an election after a restart. The
@@ -58,7 +58,7 @@ func (g *Group) FetchHistory(ctx context.Context) error {
 			return g.store.BuildIndex(ctx)
 		}
 		if entries := g.fetchEntries(ctx, &EntryRange{from, to}); entries == nil {
-			sleep.Sleep(ctx, RetryPause)
+			timing.Sleep(ctx, RetryPause)
 		} else if err := g.store.Fill(from, entries); err != nil {
 			return err
 		}

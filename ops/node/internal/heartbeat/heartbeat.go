@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -66,7 +66,7 @@ func (s *Heartbeat) Run(ctx context.Context) {
 				s.Log.Error("no heartbeat is sent", "why", err)
 			}
 		}
-		sleep.Sleep(ctx, pause)
+		timing.Sleep(ctx, pause)
 	}
 }
 

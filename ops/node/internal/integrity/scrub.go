@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -103,6 +103,6 @@ func (sc *Scrubber) scrubLog(ctx context.Context, rate int64) error {
 			}
 			return nil
 		}
-		sleep.Sleep(ctx, time.Duration(float64(batch)/float64(rate)*float64(time.Second)))
+		timing.Sleep(ctx, time.Duration(float64(batch)/float64(rate)*float64(time.Second)))
 	}
 }

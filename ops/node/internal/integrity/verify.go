@@ -21,8 +21,8 @@ import (
 	"log/slog"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 )
 
 // Verifier checks the signature of every committed statement, tender and receipt. A node verifies
@@ -78,7 +78,7 @@ func (v *Verifier) saveProgress() {
 func WaitUntilLogIdle(ctx context.Context, s *store.Store) {
 	before := s.Size()
 	for limit := time.Now().Add(quietTimeout); ctx.Err() == nil && time.Now().Before(limit); {
-		sleep.Sleep(ctx, quietPause)
+		timing.Sleep(ctx, quietPause)
 		size := s.Size()
 		if size == before {
 			return

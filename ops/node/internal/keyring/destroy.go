@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -21,7 +21,7 @@ const destroyInterval = 5 * time.Second
 // DestroyLoop removes the sealing keys that our directory orders destroyed (SPEC §5.3 rule 16). It
 // keeps checking, because someone may copy a key back into the folder.
 func (r *Rotation) DestroyLoop(ctx context.Context) {
-	for sleep.Sleep(ctx, destroyInterval) {
+	for timing.Sleep(ctx, destroyInterval) {
 		r.destroyKeys()
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/roster"
 )
 
@@ -35,7 +35,7 @@ func (c *AddressCheck) Run(ctx context.Context) {
 	if c.Listens != "" {
 		dialled[c.Self] = c.Listens
 	}
-	for ; ctx.Err() == nil; sleep.Sleep(ctx, addressCheckPause) {
+	for ; ctx.Err() == nil; timing.Sleep(ctx, addressCheckPause) {
 		nodes := c.Roster.Get().Nodes
 		maps.DeleteFunc(dialled, func(name, _ string) bool { return nodes[name].Name == "" })
 		var alarms []string

@@ -28,8 +28,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/roster"
@@ -56,7 +56,7 @@ type Manager struct {
 // voters, and hands over leadership if this node is unfit.
 func (m *Manager) Run(ctx context.Context) {
 	var handed time.Time
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		if why := m.whyUnfitToLead(); why != "" && time.Since(handed) >= handOverPause {
 			handed = time.Now()
 			m.transferLeadership(ctx, why)

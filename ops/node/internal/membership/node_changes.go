@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 )
@@ -32,7 +32,7 @@ type nodeChangeTracker struct {
 // FollowNodeChanges keeps this node in touch with its group while the group's machines change.
 func (m *Manager) FollowNodeChanges(ctx context.Context) {
 	t := nodeChangeTracker{Manager: m, saved: m.Docs.OwnDirectoryInFolder()}
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		members, _ := m.Group.Members() // Raft answers from memory and cannot fail
 		if _, led := m.Group.Leader(); !led {
 			t.fetchDirectory(ctx, members)
@@ -139,7 +139,7 @@ func (t *nodeChangeTracker) snapshotIfNodesChanged(ctx context.Context) {
 // knows.
 func (m *Manager) OfferDirectoryLoop(ctx context.Context) {
 	told := map[hotline.Party]uint64{} // the directory that each peer has taken from this node
-	for sleep.Sleep(ctx, introduceInterval) {
+	for timing.Sleep(ctx, introduceInterval) {
 		leader, led := m.Group.Leader()
 		if !led || leader == m.Self {
 			continue

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/roster"
 )
@@ -34,7 +34,7 @@ type ObstacleCheck struct {
 
 // Run searches until ctx ends, and logs each new obstacle.
 func (c *ObstacleCheck) Run(ctx context.Context) {
-	for sleep.Sleep(ctx, obstaclePause) {
+	for timing.Sleep(ctx, obstaclePause) {
 		_, led := c.Group.Leader()
 		voters, before, found := c.Group.OtherVoters(), c.Obstacles(), map[string]string{}
 		for name, node := range c.Roster.Get().Nodes {

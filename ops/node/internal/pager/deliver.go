@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/page"
 )
 
@@ -158,7 +158,7 @@ func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt)
 
 // logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes Save.
 func (pg *Pager) logAttempt(a *page.Attempt) {
-	wake.Wake(pg.attempted)
+	timing.Wake(pg.attempted)
 	pg.evidence.noteChannel(a)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {

@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/page"
 )
 
@@ -194,7 +194,7 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 // test, because the command may have rights that the node lacks. So if the channel is down, the
 // node tests it at once: it may have no page to send that would show the repair.
 func (pg *Pager) RecordTest(channel, officer string, passed bool) {
-	defer wake.Wake(pg.attempted)
+	defer timing.Wake(pg.attempted)
 	if passed {
 		pg.successes.noteTest(address{channel, officer})
 	}
@@ -208,7 +208,7 @@ func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 	}
 	pg.mu.Unlock()
 	if down, _ := pg.failures(); passed && slices.Contains(down, channel) {
-		wake.Wake(pg.retest)
+		timing.Wake(pg.retest)
 	}
 }
 

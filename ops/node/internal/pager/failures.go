@@ -7,8 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 )
 
 // When a page fails, the node's log tells the technician to call the officers. That would be a
@@ -40,7 +39,7 @@ func (d *pageJobs) noteFailure(f failure) {
 		return
 	}
 	d.failed.list = append(d.failed.list, f)
-	wake.Wake(d.failed.added)
+	timing.Wake(d.failed.added)
 }
 
 // settleFailures asks the other nodes each second while failures wait, until ctx ends.
@@ -51,7 +50,7 @@ func (d *pageJobs) settleFailures(ctx context.Context) {
 			return
 		case <-d.failed.added:
 		}
-		for waiting := true; waiting && sleep.SleepToSecond(ctx); {
+		for waiting := true; waiting && timing.SleepToSecond(ctx); {
 			_, pages := d.askNodes(ctx, d.Group.OtherNodes())
 			elsewhere := reports{}
 			elsewhere.add(slices.Concat(pages...))

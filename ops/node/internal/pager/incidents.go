@@ -18,8 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/page"
 )
@@ -276,7 +275,7 @@ func (pg *Pager) ReportIncidents() json.RawMessage {
 // EndOrphanedIncidents does this node's part in ending the incidents that have outlived their
 // pages, until ctx ends.
 func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []ready.Node, leader func() (string, bool)) {
-	for round := 0; sleep.Sleep(ctx, incidentRound); round++ {
+	for round := 0; timing.Sleep(ctx, incidentRound); round++ {
 		name, _ := leader()
 		pg.incidents.learn(reports(), name)
 		due, kept := pg.incidents.age(name == pg.Node, pg.urgentDuties())
@@ -290,6 +289,6 @@ func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []read
 				pg.tell(ctx, x.Notice, x.Via)
 			}
 		}
-		wake.Wake(pg.attempted)
+		timing.Wake(pg.attempted)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
 )
@@ -67,7 +67,7 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-time.After(sleep.ToSecond()): // repeats are due, or the clock has jumped
+		case <-time.After(timing.ToSecond()): // repeats are due, or the clock has jumped
 		case x := <-d.ended:
 			d.finishPageJob(ctx, x)
 		}
@@ -90,7 +90,7 @@ func (pg *Pager) catchUpAfterPause(ctx context.Context) bool {
 // state.
 func pauseAfterReading(ctx context.Context, loop *pulse.Loop, openPages int) {
 	loop.Wait()
-	sleep.Sleep(ctx, time.Duration(openPages)*pausePerPage)
+	timing.Sleep(ctx, time.Duration(openPages)*pausePerPage)
 }
 
 // pageJobs tracks the pages in progress for one source. Only run's goroutine uses its
@@ -302,7 +302,7 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) jobResul
 	}
 	if !d.source.record(ctx, &entry) {
 		// Without a logged outcome the page is sent again, so pause to delay that repeat.
-		sleep.Sleep(ctx, pageRetryPause)
+		timing.Sleep(ctx, pageRetryPause)
 		return x
 	}
 	d.Ends.WithLabelValues(entry.End.String()).Inc()

@@ -11,8 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/merge"
@@ -45,7 +44,7 @@ func (s *loggedPages) recordEarlierOutcomes(ctx context.Context) {
 }
 
 // NotifyPagesChanged tells RunLadders to read the open pages again. It never blocks.
-func (pg *Pager) NotifyPagesChanged() { wake.Wake(pg.nudge) }
+func (pg *Pager) NotifyPagesChanged() { timing.Wake(pg.nudge) }
 
 // NotifyPageDue logs and counts a page of the ledger that is due, and has it delivered.
 func (pg *Pager) NotifyPageDue(e *ledger.Effect) {
@@ -177,7 +176,7 @@ func (s *loggedPages) commit(ctx context.Context, x *hotline.Page) bool {
 	}
 	if ctx.Err() == nil {
 		s.Log.Error("the progress of a page cannot be recorded", "entry", x.Due, "why", err)
-		sleep.Sleep(ctx, group.RetryPause)
+		timing.Sleep(ctx, group.RetryPause)
 	}
 	return false
 }

@@ -62,7 +62,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
@@ -147,7 +147,7 @@ func (pg *Pager) Reloaded(settings []config.Page) {
 	pg.settingsDigests = digests
 	pg.mu.Unlock()
 	pg.reloads.Add(1)
-	wake.Wake(pg.retest)
-	wake.Wake(pg.attempted)
-	wake.Wake(pg.nudge)
+	timing.Wake(pg.retest)
+	timing.Wake(pg.attempted)
+	timing.Wake(pg.nudge)
 }

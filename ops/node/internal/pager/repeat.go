@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -27,7 +27,7 @@ const maxRepeats = 256
 func (rp *Repeater) Run(ctx context.Context) {
 	loop := rp.Pager.Pulse.Watch("alarms at the desks")
 	defer loop.End()
-	for last := repeatCursor(rp.Pager.Now()); sleep.SleepToSecond(ctx); {
+	for last := repeatCursor(rp.Pager.Now()); timing.SleepToSecond(ctx); {
 		loop.Turn()
 		now := rp.Pager.Now()
 		if after, ok := last.advance(now); ok {

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/page"
 )
 
@@ -171,7 +171,7 @@ func (d *pageJobs) startRetries(ctx context.Context, p *openPage, routes map[uin
 		return
 	}
 	d.retryInBackground(ctx, p, func(wanted context.Context) []hotline.PageAttempt {
-		sleep.Sleep(wanted, pauseAfterSpare)
+		timing.Sleep(wanted, pauseAfterSpare)
 		return d.retryRoutes(wanted, nil, p, routes)
 	})
 }

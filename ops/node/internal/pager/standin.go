@@ -10,8 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
 )
@@ -54,10 +53,10 @@ func (s *StandIn) Run(ctx context.Context) {
 	sending.Go(func() { s.Pager.run(ctx, "pages in the leader's place", s.pages, due) })
 	loop := s.Pager.Pulse.Watch("the check of the leader's pages")
 	defer loop.End()
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		loop.Turn()
 		if s.pages.request(s.check(ctx)) {
-			wake.Wake(due)
+			timing.Wake(due)
 		}
 		pauseAfterReading(ctx, loop, len(s.rungs.begun))
 	}

@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/page"
 )
 
@@ -143,7 +143,7 @@ func (d *pageJobs) refreshOrResolveNotice(ctx context.Context, r unresolvedNotic
 			if d.tell(ctx, r.notice, r.channel) || try == tries {
 				return
 			}
-			sleep.Sleep(ctx, time.Duration(try)*5*time.Second)
+			timing.Sleep(ctx, time.Duration(try)*5*time.Second)
 		}
 	})
 }

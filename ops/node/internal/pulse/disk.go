@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -78,7 +78,7 @@ func (d *DiskPulse) Quick() bool { return d.ticksPerWrite() <= quickTicks }
 // Retest times testWrite whenever the disk is not quick, until ctx ends. A quiet group may write
 // nothing for a long time, and would not notice that the disk has recovered.
 func (d *DiskPulse) Retest(ctx context.Context, testWrite func() error) {
-	for sleep.Sleep(ctx, retestPause) {
+	for timing.Sleep(ctx, retestPause) {
 		if d.Quick() {
 			continue
 		}

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // maxMissed is the number of ticks, one a second, after which a loop stands still. A loop's
@@ -76,7 +76,7 @@ func (l *Loop) Wait() { l.missed.Store(waiting) }
 
 // Run counts ticks until ctx ends.
 func (m *PulseMonitor) Run(ctx context.Context) {
-	for sleep.SleepToSecond(ctx) {
+	for timing.SleepToSecond(ctx) {
 		if m.Disk.tick() {
 			continue
 		}

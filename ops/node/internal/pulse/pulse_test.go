@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -59,7 +59,7 @@ func TestSlowWriteIsNotStuck(t *testing.T) {
 			go m.Run(t.Context())
 			time.Sleep(s / 2)
 			go m.Disk.Retest(t.Context(), func() error {
-				sleep.Sleep(t.Context(), c.test)
+				timing.Sleep(t.Context(), c.test)
 				return c.testError
 			})
 			expect := func(want state) {

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
 )
@@ -61,7 +61,7 @@ type nodeState struct {
 func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 	loop := p.Pulse.Watch("the check of the other nodes")
 	defer loop.End()
-	for ; ctx.Err() == nil; sleep.Sleep(ctx, PollInterval) {
+	for ; ctx.Err() == nil; timing.Sleep(ctx, PollInterval) {
 		loop.Turn()
 		names := p.Group.OtherNodes()
 		answers := make([]*ready.Node, len(names))

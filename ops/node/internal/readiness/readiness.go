@@ -27,8 +27,8 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/rota"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/reminder"
@@ -200,7 +200,7 @@ func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name
 // ends.
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 	ch.lists.search(ch.Store, ch.Docs.Party)
-	for sleep.Sleep(ctx, PollInterval) {
+	for timing.Sleep(ctx, PollInterval) {
 		ch.lists.search(ch.Store, ch.Docs.Party)
 		facts := ch.collectFacts()
 		findings := ready.Check(facts).Findings

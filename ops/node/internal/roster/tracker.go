@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 )
@@ -130,7 +130,7 @@ func (t *RosterTracker) Run(ctx context.Context, takeLeave func(context.Context,
 	t.mu.Lock()
 	t.running = true
 	t.mu.Unlock()
-	for ; ctx.Err() == nil; sleep.SleepToSecond(ctx) {
+	for ; ctx.Err() == nil; timing.SleepToSecond(ctx) {
 		var closed []hotline.Party
 		t.Docs.Store.View(func(s *ledger.State) { closed = partiesClosedByDeparture(s, t.Docs.Now()) })
 		if slices.Equal(closed, t.Get().closed) {

@@ -20,8 +20,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/confine"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
@@ -210,9 +210,9 @@ func (tl *Tailer) tailLoop(ctx context.Context, f *sensorFile) {
 		}
 		switch {
 		case err != nil:
-			sleep.Sleep(ctx, sensorRetry)
+			timing.Sleep(ctx, sensorRetry)
 		case !more:
-			sleep.Sleep(ctx, sensorPoll)
+			timing.Sleep(ctx, sensorPoll)
 		}
 	}
 }
@@ -248,7 +248,7 @@ func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.
 			if hotline.CodeOf(err) == hotline.CodeBusy {
 				f.updateAlarms(fmt.Sprintf("sensor %s: its newer hits are held back: %v", f.name, err))
 			}
-			sleep.Sleep(ctx, sensorRetry)
+			timing.Sleep(ctx, sensorRetry)
 		}
 	}
 	return ctx.Err() == nil

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/roster"
 )
 
@@ -152,7 +152,7 @@ func (co *Collector) Run(ctx context.Context) {
 		co.CommitCosignedHeads(ctx)
 		if made {
 			co.askWitnesses(ctx, a.round, a.old)
-			sleep.Sleep(ctx, checkpointPause)
+			timing.Sleep(ctx, checkpointPause)
 			continue
 		}
 		co.retryWitnesses(ctx, a)

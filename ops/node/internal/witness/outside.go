@@ -11,9 +11,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/hotline/wake"
+	"example.org/hotline/hotline/timing"
 )
 
 const (
@@ -79,7 +78,7 @@ func (o *Outside) offer(c tlog.Checkpoint, note, linesOfParties []byte) {
 		o.newest.parties = linesOfParties
 		o.keep(o.newest)
 	}
-	wake.Wake(o.offered)
+	timing.Wake(o.offered)
 }
 
 func (o *Outside) isConfigured() bool { return o != nil && len(o.servers) > 0 }
@@ -105,7 +104,7 @@ func (o *Outside) Run(ctx context.Context) {
 		wg.Wait()
 		o.Kept.publish(ctx)
 		if missing {
-			sleep.Sleep(ctx, outsidePause)
+			timing.Sleep(ctx, outsidePause)
 			continue
 		}
 		select {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // Exchanges ban a sender of bursts: Kamailio's example does so at 16 requests in two seconds. So
@@ -50,7 +50,7 @@ func (x *SIPExchange) AwaitTurn(ctx context.Context, urgent bool) error {
 		if wait == 0 {
 			return nil
 		}
-		sleep.Sleep(ctx, wait)
+		timing.Sleep(ctx, wait)
 	}
 	return ctx.Err()
 }

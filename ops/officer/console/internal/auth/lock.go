@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/hotline/elapsed"
+	"example.org/hotline/hotline/timing"
 )
 
 // IdleLock makes the console ask for the passphrase again after a time without a change. The key
@@ -94,7 +94,7 @@ func (l *IdleLock) lock() {
 
 // lockIfDue closes a lock that has been idle for too long, or has lost a mark. The caller holds mu.
 func (l *IdleLock) lockIfDue() {
-	due := len(l.open) > 0 && elapsed.Between(l.used, l.now()) >= l.after
+	due := len(l.open) > 0 && timing.Between(l.used, l.now()) >= l.after
 	for name, mark := range l.marks {
 		due = due || l.open[name] && mark.IsRemoved()
 	}

@@ -16,7 +16,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 )
 
 // Limits for whoever reaches the port. They keep the memory, files and processor of the console
@@ -63,7 +63,7 @@ func (p *port) reloadLoop(ctx context.Context, report func(error)) {
 	about := func(err error) error {
 		return fmt.Errorf("mobile desk: certificate %s: %w", p.config.certificate, err)
 	}
-	for ok := true; ok; ok = sleep.Sleep(ctx, retryPause) {
+	for ok := true; ok; ok = timing.Sleep(ctx, retryPause) {
 		certificate, err := p.loadCertificate()
 		if err != nil {
 			p.setFault(&p.certificateFault, about(err), report)
@@ -139,7 +139,7 @@ func (p *port) currentCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error
 
 // serveLoop serves until ctx ends. It keeps trying, since the address of a VPN may come up later.
 func (p *port) serveLoop(ctx context.Context, h http.Handler, report func(error)) {
-	for ok := true; ok; ok = sleep.Sleep(ctx, retryPause) {
+	for ok := true; ok; ok = timing.Sleep(ctx, retryPause) {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.config.listen)
 		if err == nil {
 			p.setFault(&p.listenFault, nil, report)

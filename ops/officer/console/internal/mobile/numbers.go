@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/view"
@@ -91,7 +91,7 @@ type numberCache struct {
 func (c *numberCache) read(s *officer.Session, warn func(error)) []card.Contact {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if elapsed.Between(c.readAt, s.Now()).Abs() < time.Minute {
+	if timing.Between(c.readAt, s.Now()).Abs() < time.Minute {
 		return c.contacts
 	}
 	c.readAt = s.Now()

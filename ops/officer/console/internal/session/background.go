@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/flood"
@@ -22,7 +22,7 @@ const readPause = 5 * time.Millisecond
 
 // indexCasesLoop keeps the case index up to date until ctx ends.
 func (i *Session) indexCasesLoop(ctx context.Context) {
-	for sleep.Sleep(ctx, readPause) {
+	for timing.Sleep(ctx, readPause) {
 		if done, err := i.Cases.Read(ctx, i.Session.Connection(), i.Session.Time()); !done && err == nil {
 			continue
 		}
@@ -44,7 +44,7 @@ func (i *Session) indexBodiesLoop(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		for shown := time.Now(); sleep.Sleep(ctx, readPause); {
+		for shown := time.Now(); timing.Sleep(ctx, readPause); {
 			// The error can be dropped: the officer's next search meets it too, and shows it.
 			if done, err := i.Searcher.IndexOlderStatements(ctx, i.current.Load().Session); done || err != nil {
 				break
@@ -76,7 +76,7 @@ func (i *Session) fetchBackgroundDataLoop(ctx context.Context) {
 			return
 		}
 		i.RefreshBackgroundData(ctx)
-		sleep.Sleep(ctx, backgroundFetchPause)
+		timing.Sleep(ctx, backgroundFetchPause)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
@@ -37,7 +37,7 @@ func (i *Session) refreshLoop(ctx context.Context) {
 		if newest.accessChanged(ctx) {
 			return
 		}
-		if !sleep.Sleep(ctx, renewPause) {
+		if !timing.Sleep(ctx, renewPause) {
 			return
 		}
 		select {

@@ -26,8 +26,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
@@ -322,7 +322,7 @@ const calmFor = time.Minute
 // IsUnknown reports whether the console still waits for the group's answer, after its start or
 // after its machine has slept.
 func (p *CachedStatus) IsUnknown(now time.Time) bool {
-	return p.Status == nil || p.Lost == nil && elapsed.Between(p.At, now) > calmFor
+	return p.Status == nil || p.Lost == nil && timing.Between(p.At, now) > calmFor
 }
 
 // isReachable reports whether a node answers, if only with what it held when it last had a leader.

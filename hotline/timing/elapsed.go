@@ -1,7 +1,7 @@
-// Package elapsed measures the age of things that expire on an officer's machine. Go's monotonic
+// Package timing measures the age of things that expire on an officer's machine. Go's monotonic
 // clock may stop while a laptop sleeps, and anybody at the desk may set the wall clock back. So the
 // clock that has advanced more counts.
-package elapsed
+package timing
 
 import "time"
 

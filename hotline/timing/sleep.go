@@ -1,5 +1,5 @@
-// Package sleep waits for a time, or until a context ends.
-package sleep
+// Package timing waits for a time, or until a context ends.
+package timing
 
 import (
 	"context"

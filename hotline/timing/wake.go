@@ -1,5 +1,5 @@
-// Package wake tells a goroutine that there is work, without waiting for it.
-package wake
+// Package timing tells a goroutine that there is work, without waiting for it.
+package timing
 
 // Wake sends on c, which has a buffer of one, unless a wake-up is pending already.
 func Wake(c chan<- struct{}) {
