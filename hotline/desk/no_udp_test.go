@@ -12,7 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/paths"
+	"example.org/hotline/hotline/transport"
 )
 
 // Promise: a desk that can't open a UDP socket works over TCP. If that fails too, it names both
@@ -33,7 +33,7 @@ func TestDeskWithoutUDPSocketUsesTCP(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := paths.Listen(tcp, func(netip.Addr) (func(), bool) { return func() {}, true }, nil,
+	l, err := transport.Listen(tcp, func(netip.Addr) (func(), bool) { return func() {}, true }, nil,
 		keys.ServerTLS(cert, []string{ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), QUICConfig())
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/paths"
+	"example.org/hotline/hotline/transport"
 )
 
 const (
@@ -66,7 +66,7 @@ func newQUICTransport(d Dialer, key keys.Signer, nodes []Node) (*quicTransport, 
 type socket struct {
 	udp       net.PacketConn // nil if this machine gives us none
 	transport *quic.Transport
-	dialer    *paths.Dialer
+	dialer    *transport.Dialer
 }
 
 // listenPacket opens a socket of this machine. Tests replace it.
@@ -82,12 +82,12 @@ func openSocket(d Dialer) (*socket, error) {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	if err != nil { // the security software of an office machine may forbid UDP and allow TCP
-		dialer := paths.NewDialer(nil, d.Proxy)
+		dialer := transport.NewDialer(nil, d.Proxy)
 		dialer.NoUDP = err
 		return &socket{dialer: dialer}, nil
 	}
 	tr := Transport(udp)
-	dialer := paths.NewDialer(tr, d.Proxy)
+	dialer := transport.NewDialer(tr, d.Proxy)
 	dialer.UDPOnly = d.Network != nil
 	return &socket{udp, tr, dialer}, nil
 }
@@ -323,7 +323,7 @@ func dialNode(ctx context.Context, so *socket, t dialTarget, use *keyUse) (*quic
 	line := QUICConfig()
 	line.KeepAlivePeriod = beat
 	line.HandshakeIdleTimeout = touchLimit // ctx ends sooner unless our key is signing
-	conn, err := so.dialer.Dial(ctx, paths.Target{Addr: t.addr, Key: t.at.Key, Cert: use.certificate(),
+	conn, err := so.dialer.Dial(ctx, transport.Target{Addr: t.addr, Key: t.at.Key, Cert: use.certificate(),
 		ALPN: []string{ALPN}, QUIC: line})
 	if err != nil && use.fault != nil {
 		return nil, use.fault

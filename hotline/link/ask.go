@@ -10,7 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // detour has another node of our group put a question to a peer's node. Only that node's answer is
@@ -149,8 +149,8 @@ func (c *peerConn) ask(ctx context.Context, q *Question, frame []byte) (*Answer,
 		return nil, err
 	}
 	if isAwaited(q) {
-		shaper.Shaped(c.conn).BeginExchange()
-		defer shaper.Shaped(c.conn).EndExchange(true)
+		transport.Shaped(c.conn).BeginExchange()
+		defer transport.Shaped(c.conn).EndExchange(true)
 	}
 	a, err := sendQuestion(ctx, c.conn, frame, trafficClassOf(q))
 	if errors.Is(err, ErrAnswer) {
@@ -177,7 +177,7 @@ func (l *Line) checkMayLeave(ctx context.Context, q *Question) error {
 func patienceWith(conn *quic.Conn) func() time.Duration {
 	before := conn.ConnectionStats().PacketsReceived
 	return func() time.Duration {
-		now, line := conn.ConnectionStats(), shaper.Shaped(conn)
+		now, line := conn.ConnectionStats(), transport.Shaped(conn)
 		if now.PacketsReceived == before {
 			return SilentFirst + 3*now.SmoothedRTT + line.TransmissionTime(longestHello)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // peerConn is one QUIC connection to one node of a peer. Once each side has sent a hello, both may
@@ -164,7 +164,7 @@ func (c *peerConn) nextHellos(first bool) []Hello {
 // helloInterval returns the pause between two hellos: minimum, or longer on a line so narrow that
 // hellos would take much of it.
 func (c *peerConn) helloInterval(minimum time.Duration) time.Duration {
-	return max(minimum, shaper.Shaped(c.conn).TransmissionTime(bytesBetweenHellos))
+	return max(minimum, transport.Shaped(c.conn).TransmissionTime(bytesBetweenHellos))
 }
 
 // sendHello sends one hello and returns the answer and the round-trip time. A Refusal means that
@@ -179,7 +179,7 @@ func (c *peerConn) sendHello(own Hello) (a *Answer, roundTrip time.Duration, err
 		return nil, 0, err
 	}
 	begun := time.Now()
-	a, err = sendQuestion(c.ctx, c.conn, frame, shaper.HelloClass)
+	a, err = sendQuestion(c.ctx, c.conn, frame, transport.HelloClass)
 	switch {
 	case errors.Is(err, ErrAnswer):
 		l.cfg.Host.Count(EventBadAnswer, p.party)
@@ -234,7 +234,7 @@ func (c *peerConn) serveStreams() {
 // awaitHello reads streams one after another until one is an accepted hello. Any other question, or
 // silence for a hello's timeout, closes the connection.
 func (c *peerConn) awaitHello() bool {
-	until := time.Now().Add(exchangeTimeout(c.conn, shaper.HelloClass))
+	until := time.Now().Add(exchangeTimeout(c.conn, transport.HelloClass))
 	ctx, cancel := context.WithDeadline(c.ctx, until)
 	defer cancel()
 	for {
@@ -261,7 +261,7 @@ func (c *peerConn) awaitHello() bool {
 			return false
 		}
 		a := c.answerHello(q.Hello)
-		c.sendAnswer(s, shaper.HelloClass, a)
+		c.sendAnswer(s, transport.HelloClass, a)
 		if a.Code == "" {
 			c.closeDialledIfRestarted()
 			close(c.firstHello)
@@ -297,9 +297,9 @@ func (c *peerConn) incrementPeerMetric(event string) {
 
 // serveStream answers one stream from the peer. An error affects only this stream.
 func (c *peerConn) serveStream(s *quic.Stream) {
-	traffic := shaper.Shaped(c.conn)
+	traffic := transport.Shaped(c.conn)
 	traffic.BeginExchange()
-	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, shaper.OrdinaryClass)))
+	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, transport.OrdinaryClass)))
 	if isAwaited(q) {
 		defer traffic.EndExchange(true)
 	} else {
@@ -307,7 +307,7 @@ func (c *peerConn) serveStream(s *quic.Stream) {
 	}
 	class := trafficClassOf(q)
 	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
-	charged := c.path.peer.takeRateLimitToken(class <= shaper.HelloClass)
+	charged := c.path.peer.takeRateLimitToken(class <= transport.HelloClass)
 	var a *Answer
 	switch {
 	case errors.Is(err, errUnread):
@@ -413,7 +413,7 @@ func (c *peerConn) answerHello(h *Hello) *Answer {
 
 // sendAnswer sends an answer, stamped with this node's time. An answer that exceeds a limit is our
 // bug: it is logged, and the peer gets CodeInternal.
-func (c *peerConn) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
+func (c *peerConn) sendAnswer(s *quic.Stream, class transport.Class, a *Answer) {
 	out := Answer{Code: hotline.CodeInternal}
 	if a != nil {
 		out = *a
@@ -422,7 +422,7 @@ func (c *peerConn) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 		out.Time = wallClock()
 	}
 	if len(out.Piece) > 0 {
-		class, out.Piece = shaper.BackgroundClass, c.trimFilePieceForLine(out.Piece)
+		class, out.Piece = transport.BackgroundClass, c.trimFilePieceForLine(out.Piece)
 	}
 	frame, err := EncodeAnswer(&out)
 	if err != nil {
@@ -441,7 +441,7 @@ func (c *peerConn) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 // pieceTime, cut to fill a size class.
 func (c *peerConn) trimFilePieceForLine(piece []byte) []byte {
 	for _, size := range slices.Backward(sizeClasses[:]) {
-		if size == smallestPiece || shaper.Shaped(c.conn).TransmissionTime(size) <= pieceTime {
+		if size == smallestPiece || transport.Shaped(c.conn).TransmissionTime(size) <= pieceTime {
 			return piece[:min(len(piece), size-pieceOverhead)]
 		}
 	}

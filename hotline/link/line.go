@@ -14,8 +14,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/hotline/transport"
 )
 
 // Peer is another party with its nodes from the directory in force.
@@ -259,7 +259,7 @@ func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bo
 	}
 	for _, t := range l.peers[to].paths {
 		if conns := t.readyConns(false); len(conns) > 0 {
-			if needs := shaper.Shaped(conns[0].conn).TransmissionTime(bytes); !ok || needs < d {
+			if needs := transport.Shaped(conns[0].conn).TransmissionTime(bytes); !ok || needs < d {
 				d, ok = needs, true
 			}
 		}
@@ -309,7 +309,7 @@ func (l *Line) Reconnect() {
 	for _, p := range l.peers {
 		for _, t := range p.paths {
 			for _, c := range t.readyConns(false) {
-				if shaper.Shaped(c.conn).TransmissionTime(longestHello) == 0 {
+				if transport.Shaped(c.conn).TransmissionTime(longestHello) == 0 {
 					c.stop(&closeCause{CloseSuperseded})
 				}
 			}

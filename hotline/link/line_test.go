@@ -18,7 +18,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 func pair(t testing.TB) (a, b *station) {
@@ -390,7 +390,7 @@ func TestFloodOfOnePeerLeavesAnotherAlone(t *testing.T) {
 	for range 32 {
 		flood.Go(func() {
 			for ctx.Err() == nil {
-				_, _ = sendQuestion(ctx, conn, good, shaper.OrdinaryClass)
+				_, _ = sendQuestion(ctx, conn, good, transport.OrdinaryClass)
 			}
 		})
 	}

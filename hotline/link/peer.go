@@ -14,8 +14,8 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/hotline/transport"
 )
 
 // peer is one other party with its connections and limits. No peer can use up another peer's slots.
@@ -342,7 +342,7 @@ func (t *peerNode) status(now time.Time) NodeStatus {
 			s.KeyExchange = c.conn.ConnectionState().TLS.CurveID
 		}
 		declined = declined || c.declined
-		if c.ready && now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.HelloClass) {
+		if c.ready && now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, transport.HelloClass) {
 			s.State = StateUp
 		}
 		if c.answered.After(s.Answered) {

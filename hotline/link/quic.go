@@ -11,7 +11,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // ALPN is the name of the protocol between parties.
@@ -42,21 +42,21 @@ const (
 )
 
 // urgencies are the priorities of streams, as the urgency values of RFC 9218.
-var urgencies = [...]int8{shaper.FlashClass: 0, shaper.HelloClass: 0, shaper.OrdinaryClass: 3, shaper.BackgroundClass: 7}
+var urgencies = [...]int8{transport.FlashClass: 0, transport.HelloClass: 0, transport.OrdinaryClass: 3, transport.BackgroundClass: 7}
 
 // trafficClassOf returns the class in which a question is sent. q is nil if it was unreadable.
-func trafficClassOf(q *Question) shaper.Class {
+func trafficClassOf(q *Question) transport.Class {
 	switch {
 	case q == nil:
-		return shaper.OrdinaryClass
+		return transport.OrdinaryClass
 	case q.Flash:
-		return shaper.FlashClass
+		return transport.FlashClass
 	case q.Hello != nil:
-		return shaper.HelloClass
+		return transport.HelloClass
 	case len(q.Checkpoint) != 0:
-		return shaper.BackgroundClass
+		return transport.BackgroundClass
 	}
-	return shaper.OrdinaryClass
+	return transport.OrdinaryClass
 }
 
 // isAwaited reports whether a connection must stay on its path until q is answered. Hellos and
@@ -65,12 +65,12 @@ func isAwaited(q *Question) bool { return q == nil || q.Hello == nil && q.File =
 
 // exchangeTimeout returns how long an exchange of a class may take on conn. That is
 // hotline.LinkExchange, and on a narrow line also the time for the longest such exchange.
-func exchangeTimeout(conn *quic.Conn, class shaper.Class) time.Duration {
+func exchangeTimeout(conn *quic.Conn, class transport.Class) time.Duration {
 	bytes := longestExchange
-	if class == shaper.HelloClass {
+	if class == transport.HelloClass {
 		bytes = longestHello
 	}
-	return min(hotline.LinkExchange+shaper.Shaped(conn).TransmissionTime(bytes), maxExchange)
+	return min(hotline.LinkExchange+transport.Shaped(conn).TransmissionTime(bytes), maxExchange)
 }
 
 // QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node
@@ -121,9 +121,9 @@ func readFrame(s *quic.Stream, sizeHint int) ([]byte, error) {
 
 // writeFrame writes a frame and closes the sending side of s, a stream of conn. TryWriteAll queues
 // the bytes at once, so that the last packet also carries the FIN.
-func writeFrame(ctx context.Context, conn *quic.Conn, s *quic.Stream, class shaper.Class, frame []byte) error {
+func writeFrame(ctx context.Context, conn *quic.Conn, s *quic.Stream, class transport.Class, frame []byte) error {
 	s.SetPriority(urgencies[class], true)
-	err := shaper.Shaped(conn).Write(ctx, class, frame, func(chunk []byte) error {
+	err := transport.Shaped(conn).Write(ctx, class, frame, func(chunk []byte) error {
 		err := s.TryWriteAll(chunk)
 		if errors.Is(err, quic.ErrWouldBlock) {
 			_, err = s.Write(chunk)
@@ -139,7 +139,7 @@ func writeFrame(ctx context.Context, conn *quic.Conn, s *quic.Stream, class shap
 
 // sendQuestion sends one question on a new stream of conn and returns the answer, within
 // exchangeTimeout and ctx.
-func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, class shaper.Class) (*Answer, error) {
+func sendQuestion(ctx context.Context, conn *quic.Conn, frame []byte, class transport.Class) (*Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout(conn, class))
 	defer cancel()
 	s, err := conn.OpenStreamSync(ctx)

@@ -15,7 +15,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // longLine is a line between two hosts with a delay, a rate and random loss in each direction.
@@ -262,7 +262,7 @@ func TestStatementsHoldAConnectionOnItsPath(t *testing.T) {
 		u := (&longLine{delay: 75 * time.Millisecond}).connect(t)
 		time.Sleep(time.Second)
 		u.b.line.mu.Lock()
-		ends := []*shaper.ShapedConn{shaper.Shaped(u.a.conn(u.b.node)), shaper.Shaped(u.b.line.peers["XA"].paths[0].accepted.conn)}
+		ends := []*transport.ShapedConn{transport.Shaped(u.a.conn(u.b.node)), transport.Shaped(u.b.line.peers["XA"].paths[0].accepted.conn)}
 		u.b.line.mu.Unlock()
 		expectIdle := func(when string, want time.Duration) {
 			for i, end := range ends {

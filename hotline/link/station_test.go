@@ -17,8 +17,8 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/hotline/transport"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -68,7 +68,7 @@ type station struct {
 	node      hotline.Node
 	cert      tls.Certificate
 	socket    net.PacketConn
-	shaper    shaper.Shaper
+	shaper    transport.Shaper
 	transport *quic.Transport
 	listener  *quic.Listener
 	line      *Line

@@ -16,7 +16,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // router carries packets in memory until the test cuts it.
@@ -288,7 +288,7 @@ func TestBusyHelloKeepsTheConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		for begun := time.Now(); time.Since(begun) < 2*HelloInterval; {
-			if _, err := sendQuestion(t.Context(), conn, frame, shaper.OrdinaryClass); err != nil {
+			if _, err := sendQuestion(t.Context(), conn, frame, transport.OrdinaryClass); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -398,7 +398,7 @@ func TestFloodIsSlowed(t *testing.T) {
 		begun := time.Now()
 		busy := 0
 		for range streams {
-			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, shaper.OrdinaryClass)
+			got, err := sendQuestion(t.Context(), a.conn(b.node), frame, transport.OrdinaryClass)
 			if err != nil {
 				t.Fatal(err)
 			}

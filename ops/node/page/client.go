@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"example.org/hotline/hotline/tunnel"
+	"example.org/hotline/hotline/transport"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -50,7 +50,7 @@ func proxiedHTTPClient(trust *certificates, settings config.Proxy) (*http.Client
 		// net/http lets a dial outlive its request, and a proxy may never answer.
 		ctx, cancel := context.WithTimeout(ctx, config.MaxPageTimeout)
 		defer cancel()
-		conn, err := tunnel.DialTunnel(ctx, proxy, server, maxLoginPause)
+		conn, err := transport.DialTunnel(ctx, proxy, server, maxLoginPause)
 		if err != nil {
 			return nil, err
 		}

@@ -35,9 +35,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/paths"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // closeUnknown is the QUIC application error for a key that may not use the chosen protocol.
@@ -95,12 +94,12 @@ type Endpoint struct {
 	socket     net.PacketConn
 	transport  *quic.Transport
 	listener   *quic.Listener
-	tcpSocket  net.Listener    // nil without Config.TCPAddr
-	tcp        *paths.Listener // serves tcpSocket after Start
-	dialer     *paths.Dialer
+	tcpSocket  net.Listener        // nil without Config.TCPAddr
+	tcp        *transport.Listener // serves tcpSocket after Start
+	dialer     *transport.Dialer
 	cert       tls.Certificate
 	handshakes handshakeLimiter
-	shaper     shaper.Shaper
+	shaper     transport.Shaper
 
 	group chan inbound // accepted connections from our group
 	serve func(alpn string, conn *quic.Conn, who Caller)
@@ -112,7 +111,7 @@ type Endpoint struct {
 	mu sync.Mutex
 	// open holds the connections that we accepted, and all connections within our group.
 	open   map[*quic.Conn]peerKey
-	routes map[hotline.Node]*paths.Route // by the node dialled
+	routes map[hotline.Node]*transport.Route // by the node dialled
 	// classical holds when each caller last connected without the hybrid key exchange.
 	classical map[string]time.Time
 	refusals  map[string]time.Time // when each node of our group last refused our key
@@ -162,7 +161,7 @@ func Open(c Config) (*Endpoint, error) {
 	e.transport = desk.Transport(e.shaper.Wrap(socket))
 	e.transport.StatelessResetKey = &reset
 	e.handshakes.attachToTransport(e.transport)
-	e.dialer, e.routes = paths.NewDialer(e.transport, c.Proxy), map[hotline.Node]*paths.Route{}
+	e.dialer, e.routes = transport.NewDialer(e.transport, c.Proxy), map[hotline.Node]*transport.Route{}
 	e.dialer.Wrap = e.shaper.Wrap
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	if c.TCPAddr != "" {
@@ -198,7 +197,7 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 	if e.tcpSocket == nil {
 		return nil
 	}
-	if e.tcp, err = paths.Listen(e.tcpSocket, e.handshakes.admitTCP, e.shaper.Wrap, tlsConf, conf); err != nil {
+	if e.tcp, err = transport.Listen(e.tcpSocket, e.handshakes.admitTCP, e.shaper.Wrap, tlsConf, conf); err != nil {
 		return err
 	}
 	e.wg.Go(func() { e.acceptLoop(e.tcp.Accept, e.tcpSocket.Addr()) })

@@ -10,7 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/paths"
+	"example.org/hotline/hotline/transport"
 )
 
 // Limits on unfinished QUIC handshakes. Each one holds about 28 KB, even if the caller's address is
@@ -83,7 +83,7 @@ var errTooManyHandshakes = errors.New("too many connections are being opened")
 
 // admitUDP reserves a slot for a handshake over UDP, or refuses the caller.
 func (l *handshakeLimiter) admitUDP(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
-	release, ok := l.reserveSlot(paths.IP(caller.RemoteAddr), false, caller.AddrVerified)
+	release, ok := l.reserveSlot(transport.IP(caller.RemoteAddr), false, caller.AddrVerified)
 	if !ok {
 		return nil, errTooManyHandshakes
 	}
@@ -142,7 +142,7 @@ func (l *handshakeLimiter) addToCounts(src source, addrValidated bool, n int) {
 func (l *handshakeLimiter) canAllowSlowHandshake(caller net.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.open < slowStrangers || l.isKnownAddress(paths.IP(caller))
+	return l.open < slowStrangers || l.isKnownAddress(transport.IP(caller))
 }
 
 // releaseSlot frees the slot of a connection whose handshake has completed.
@@ -159,7 +159,7 @@ func (l *handshakeLimiter) rememberAddress(caller net.Addr) {
 	if l.known == nil || len(l.known) == knownAddresses {
 		l.known, l.before = map[netip.Addr]bool{}, l.known
 	}
-	l.known[paths.IP(caller)] = true
+	l.known[transport.IP(caller)] = true
 }
 
 // isKnownAddress reports whether an address is listed in a current directory or belongs to a caller

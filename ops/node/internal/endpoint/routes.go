@@ -13,28 +13,27 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/hotline/paths"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/shaper"
+	"example.org/hotline/hotline/transport"
 )
 
 // routeTo returns the route to a node, which it creates at the first dial.
-func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
+func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *transport.Route {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if r := e.routes[n]; r != nil {
 		return r
 	}
-	cfg := paths.RouteConfig{Target: paths.Target{Addr: n.Addr, Key: n.Key, Cert: e.cert, ALPN: alpn},
+	cfg := transport.RouteConfig{Target: transport.Target{Addr: n.Addr, Key: n.Key, Cert: e.cert, ALPN: alpn},
 		Kinds: e.dialer.Kinds(), Moved: link.CloseSuperseded, Log: e.cfg.Log.With("to", n.Name)}
 	switch {
 	case e.cfg.OpenSocket != nil:
-		cfg.Kinds = []paths.Kind{paths.UDP}
+		cfg.Kinds = []transport.Kind{transport.UDP}
 	case slices.Contains(alpn, replica.ALPN):
 		// Our group's nodes are on our side of the proxy, so they are dialled without it.
-		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP}
+		cfg.Kinds = []transport.Kind{transport.UDP, transport.TCP}
 	default:
-		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key, "") == paths.TCP }
+		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key, "") == transport.TCP }
 		cfg.InboundIdleFor = func() time.Duration { return e.inboundIdleFor(n.Key) }
 		cfg.Answers = func() bool {
 			addr, err := net.ResolveUDPAddr("udp", n.Addr)
@@ -54,10 +53,10 @@ func (e *Endpoint) forgetUnlistedNodes() {
 	})
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	maps.DeleteFunc(e.routes, func(n hotline.Node, _ *paths.Route) bool { return !listed[n] })
+	maps.DeleteFunc(e.routes, func(n hotline.Node, _ *transport.Route) bool { return !listed[n] })
 }
 
-func (e *Endpoint) cachedRouteTo(n hotline.Node) *paths.Route {
+func (e *Endpoint) cachedRouteTo(n hotline.Node) *transport.Route {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.routes[n]
@@ -65,18 +64,18 @@ func (e *Endpoint) cachedRouteTo(n hotline.Node) *paths.Route {
 
 // inboundPathKind returns the path on which a peer's node has dialled us, or "" if it has not. A
 // connection through the peer's proxy arrives as TCP. One over UDP from silentAddr does not count.
-func (e *Endpoint) inboundPathKind(key keys.Public, silentAddr string) (kind paths.Kind) {
+func (e *Endpoint) inboundPathKind(key keys.Public, silentAddr string) (kind transport.Kind) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
 		if who.key != key {
 			continue
 		}
-		if paths.OverTCP(conn) {
-			return paths.TCP
+		if transport.OverTCP(conn) {
+			return transport.TCP
 		}
 		if conn.RemoteAddr().String() != silentAddr {
-			kind = paths.UDP
+			kind = transport.UDP
 		}
 	}
 	return kind
@@ -89,7 +88,7 @@ func (e *Endpoint) inboundIdleFor(key keys.Public) time.Duration {
 	idle := time.Duration(math.MaxInt64)
 	for conn, who := range e.open {
 		if who.key == key {
-			idle = min(idle, shaper.Shaped(conn).IdleFor())
+			idle = min(idle, transport.Shaped(conn).IdleFor())
 		}
 	}
 	return idle
@@ -119,7 +118,7 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 		case s.Failure != nil:
 			path.State, path.Cause, path.Detail = desk.PathFails, string(s.Failure.Cause),
 				link.Sanitize(s.Failure.Detail)
-			if s.Kind == paths.UDP {
+			if s.Kind == transport.UDP {
 				// A connection from that address is dead too, but stays open until it times out.
 				v.Accepted = string(e.inboundPathKind(n.Key, n.Addr))
 			}

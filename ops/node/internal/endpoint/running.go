@@ -9,8 +9,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/paths"
 	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/transport"
 )
 
 // runningTimeout is how long RunningNodes waits for a silent node.
@@ -32,7 +32,7 @@ func RunningNodes(ctx context.Context, listen string, nodes []hotline.Node) (nam
 	defer socket.Close()
 	tr := desk.Transport(socket)
 	defer tr.Close()
-	dialer := paths.NewDialer(tr, nil)
+	dialer := transport.NewDialer(tr, nil)
 	defer dialer.Close()
 
 	asking, cancel := context.WithTimeout(ctx, runningTimeout)
@@ -44,7 +44,7 @@ func RunningNodes(ctx context.Context, listen string, nodes []hotline.Node) (nam
 		conf.HandshakeIdleTimeout = runningTimeout
 		wg.Go(func() {
 			answers[i] = dialer.Answers(asking,
-				paths.Target{Addr: n.Addr, Key: n.Key, ALPN: []string{replica.ALPN}, QUIC: conf})
+				transport.Target{Addr: n.Addr, Key: n.Key, ALPN: []string{replica.ALPN}, QUIC: conf})
 		})
 	}
 	wg.Wait()

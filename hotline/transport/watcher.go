@@ -1,4 +1,4 @@
-package paths
+package transport
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/hotline/shaper"
 	"example.org/hotline/hotline/timing"
 )
 
@@ -50,7 +49,7 @@ func (w *pathWatcher) run() {
 				w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 				returnAt = time.Now().Add(w.returnPause)
 			}
-		case w.route.takePathTestRequest() || isPathTestDue(now.Sub(testAt), shaper.Shaped(w.conn).NarrowLineInUse()):
+		case w.route.takePathTestRequest() || isPathTestDue(now.Sub(testAt), Shaped(w.conn).NarrowLineInUse()):
 			if w.kind == Proxy {
 				w.testProxyInUse(ctx)
 			}
@@ -93,12 +92,12 @@ func (w *pathWatcher) checkStall(now time.Time) bool {
 	return stalled
 }
 
-func (w *pathWatcher) isNarrow() bool { return shaper.Shaped(w.conn).TransmissionTime(1) > 0 }
+func (w *pathWatcher) isNarrow() bool { return Shaped(w.conn).TransmissionTime(1) > 0 }
 
 // handshakeTimeout limits a handshake that is made while the connection is open.
 func (w *pathWatcher) handshakeTimeout() time.Duration {
 	usual := max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT)
-	return min(usual+shaper.Shaped(w.conn).TransmissionTime(handshakeBytes), maxTestTimeout)
+	return min(usual+Shaped(w.conn).TransmissionTime(handshakeBytes), maxTestTimeout)
 }
 
 // probePaths returns the first of the paths that passes a test, or "".

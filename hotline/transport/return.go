@@ -1,4 +1,4 @@
-package paths
+package transport
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"example.org/hotline/hotline/shaper"
 	"example.org/hotline/hotline/timing"
 )
 
@@ -17,7 +16,7 @@ import (
 // idleFor returns how long there has been no exchange that a move would disturb. On a narrow line
 // the handshake would also hold up those of the node's connections to us.
 func (w *pathWatcher) idleFor() time.Duration {
-	idle := shaper.Shaped(w.conn).IdleFor()
+	idle := Shaped(w.conn).IdleFor()
 	if inbound := w.route.cfg.InboundIdleFor; inbound != nil && w.isNarrow() {
 		return min(idle, inbound())
 	}
@@ -27,14 +26,14 @@ func (w *pathWatcher) idleFor() time.Duration {
 // isIdle reports whether the last answer has had time to arrive. A narrow line must pause for
 // longer, since statements come in bursts and a handshake cannot be taken back out of a modem.
 func (w *pathWatcher) isIdle() bool {
-	return w.idleFor() > w.conn.ConnectionStats().SmoothedRTT+shaper.Shaped(w.conn).TransmissionTime(2*handshakeBytes)
+	return w.idleFor() > w.conn.ConnectionStats().SmoothedRTT+Shaped(w.conn).TransmissionTime(2*handshakeBytes)
 }
 
 // returnToPath dials a better path while the connection stays in use, and reports whether the node
 // proved its key there. The new connection takes over only if no exchange has begun meanwhile. That
 // is decided before we show our key, because the node then closes the old connection.
 func (w *pathWatcher) returnToPath(ctx context.Context, kind Kind) bool {
-	if shaper.Shaped(w.conn) == nil {
+	if Shaped(w.conn) == nil {
 		w.awaitTrafficPause(ctx)
 	}
 	if ctx.Err() != nil || !w.isIdle() {

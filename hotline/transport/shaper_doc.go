@@ -1,4 +1,4 @@
-// Package shaper fits QUIC to lines that are narrow or lose packets (SPEC §9.10). It measures each
+// Package transport fits QUIC to lines that are narrow or lose packets (SPEC §9.10). It measures each
 // line from QUIC's own acknowledgements and sends nothing of its own, so the node at the other end
 // needs no support for it.
 //
@@ -12,4 +12,4 @@
 //     quic-go starts them after 200 ms, which would fill a narrow line for minutes. While a FLASH
 //     crosses a narrow line, it also drops the retransmissions and handshakes of other
 //     connections, and otherwise one of the two packets that follow a timeout there.
-package shaper
+package transport

@@ -1,4 +1,4 @@
-package paths
+package transport
 
 import "golang.org/x/sys/windows"
 

@@ -1,4 +1,4 @@
-// Package paths gets a QUIC connection through firewalls (SPEC §9.1). A path is one way in which
+// Package transport gets a QUIC connection through firewalls (SPEC §9.1). A path is one way in which
 // packets reach a node: as UDP datagrams, over a TCP connection, or over a TCP connection through
 // an HTTP proxy. The packets, the TLS handshake and the pinned keys are the same on every path.
 //
@@ -8,7 +8,7 @@
 //
 // Packets over TCP go through a quic.Transport of their own. The UDP transport can then use its
 // socket directly, and so still passes packets to and from the kernel in batches.
-package paths
+package transport
 
 // Kind names a path.
 type Kind string

@@ -1,4 +1,4 @@
-package paths
+package transport
 
 import (
 	"context"
@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"github.com/quic-go/quic-go"
-
-	"example.org/hotline/hotline/tunnel"
 )
 
 // Cause says why a path does not work. Desks translate it (SPEC §12).
@@ -40,12 +38,12 @@ var causeTexts = map[Cause]string{
 	Cut:              "the connection was cut",
 	NotNode:          "another program answers on this port",
 	WrongKey:         "it shows another key than the directory's",
-	ProxyUnreachable: string(tunnel.TunnelUnreachable),
-	NotProxy:         string(tunnel.TunnelNotProxy),
-	ProxyLogin:       string(tunnel.TunnelLogin),
-	ProxyNoBasic:     string(tunnel.TunnelNoBasic),
+	ProxyUnreachable: string(TunnelUnreachable),
+	NotProxy:         string(TunnelNotProxy),
+	ProxyLogin:       string(TunnelLogin),
+	ProxyNoBasic:     string(TunnelNoBasic),
 	ProxyCut:         "the tunnel breaks before the node answers: the proxy may allow only TLS in it",
-	ProxyDenied:      string(tunnel.TunnelDenied),
+	ProxyDenied:      string(TunnelDenied),
 	ProxyFailed:      "the proxy cannot reach the node",
 	Other:            "failed",
 }

@@ -1,6 +1,6 @@
 //go:build !windows
 
-package paths
+package transport
 
 import "syscall"
 

@@ -1,4 +1,4 @@
-package paths
+package transport
 
 import (
 	"bufio"
@@ -25,7 +25,6 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/shaper"
 	"example.org/hotline/testnet/long"
 )
 
@@ -292,9 +291,9 @@ func TestReturnToUDPSparesExchanges(t *testing.T) {
 	r := newDialer(t, nil).NewRoute(RouteConfig{Target: n.Target, Kinds: []Kind{UDP, TCP}, Moved: codeMoved,
 		Log: slog.New(slog.DiscardHandler)})
 	r.hold = time.Hour // the test takes the place of the route's own watcher
-	conn := must(r.Dial(t.Context(), new(shaper.Shaper).Trace(n.QUIC, new(net.UDPAddr))))
+	conn := must(r.Dial(t.Context(), new(Shaper).Trace(n.QUIC, new(net.UDPAddr))))
 	n.blockUDP.Store(false)
-	traffic := shaper.Shaped(conn)
+	traffic := Shaped(conn)
 	atHandshake := func(f func()) *quic.Config {
 		conf := n.QUIC.Clone()
 		conf.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace {

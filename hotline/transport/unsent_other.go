@@ -1,6 +1,6 @@
 //go:build !linux
 
-package paths
+package transport
 
 import "net"
 

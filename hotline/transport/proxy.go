@@ -1,4 +1,4 @@
-package paths
+package transport
 
 import (
 	"context"
@@ -7,27 +7,25 @@ import (
 	"net"
 	"net/url"
 	"time"
-
-	"example.org/hotline/hotline/tunnel"
 )
 
 // maxLoginPause limits the pause after the proxy has refused our login, and so how long a line may
 // stay down after the proxy is repaired.
 const maxLoginPause = 15 * time.Minute
 
-var tunnelCauses = map[tunnel.TunnelReason]Cause{
-	tunnel.TunnelUnreachable: ProxyUnreachable,
-	tunnel.TunnelNotProxy:    NotProxy,
-	tunnel.TunnelLogin:       ProxyLogin,
-	tunnel.TunnelNoBasic:     ProxyNoBasic,
-	tunnel.TunnelDenied:      ProxyDenied,
-	tunnel.TunnelFailed:      ProxyFailed,
+var tunnelCauses = map[TunnelReason]Cause{
+	TunnelUnreachable: ProxyUnreachable,
+	TunnelNotProxy:    NotProxy,
+	TunnelLogin:       ProxyLogin,
+	TunnelNoBasic:     ProxyNoBasic,
+	TunnelDenied:      ProxyDenied,
+	TunnelFailed:      ProxyFailed,
 }
 
 // dialProxy returns a TCP connection to addr through an HTTP proxy.
 func dialProxy(ctx context.Context, proxy *url.URL, addr string) (net.Conn, error) {
-	conn, err := tunnel.DialTunnel(ctx, proxy, addr, maxLoginPause)
-	e, failed := errors.AsType[*tunnel.TunnelError](err)
+	conn, err := DialTunnel(ctx, proxy, addr, maxLoginPause)
+	e, failed := errors.AsType[*TunnelError](err)
 	if !failed {
 		return conn, err
 	}

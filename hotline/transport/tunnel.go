@@ -1,6 +1,6 @@
-// Package tunnel opens TCP connections through an HTTP proxy (RFC 9110, section 9.3.6), for the
+// Package transport opens TCP connections through an HTTP proxy (RFC 9110, section 9.3.6), for the
 // lines between nodes, for desks and for page channels.
-package tunnel
+package transport
 
 import (
 	"bufio"

@@ -1,4 +1,4 @@
-package shaper
+package transport
 
 import (
 	"bytes"
