@@ -5,7 +5,7 @@ import (
 	"log"
 	"os"
 
-	"example.org/hotline/ops/docs/handbook"
+	"example.org/hotline/ops/docs"
 )
 
 func main() {
@@ -13,7 +13,7 @@ func main() {
 	if len(os.Args) != 2 {
 		log.Fatal("usage: write DIR")
 	}
-	if err := handbook.WriteHandbook(os.Args[1]); err != nil {
+	if err := docs.WriteHandbook(os.Args[1]); err != nil {
 		log.Fatal(err)
 	}
 }

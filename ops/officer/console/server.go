@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/docs/handbook"
+	"example.org/hotline/ops/docs"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
@@ -110,7 +110,7 @@ func (c *Console) handler() http.Handler {
 	}
 	mux.HandleFunc("GET /events", c.streamEvents)
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
-	mux.HandleFunc("GET /help/{file...}", handbook.ServeHandbook)
+	mux.HandleFunc("GET /help/{file...}", docs.ServeHandbook)
 	mux.HandleFunc("GET /typed", c.typed.HandleList)
 	mux.HandleFunc("POST /typed", c.typed.HandleStore)
 	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {

@@ -1,4 +1,4 @@
-package handbook
+package docs
 
 import (
 	"net/http"

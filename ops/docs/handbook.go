@@ -1,7 +1,7 @@
-// Package handbook makes the manuals into a set of files that needs neither a network nor the
+// Package docs makes the manuals into a set of files that needs neither a network nor the
 // source: each manual as HTML and as Markdown, the pictures, and a style sheet. The desk serves
 // that set as its Help, and the packages install it.
-package handbook
+package docs
 
 import (
 	"bytes"
@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/docs"
 )
 
 const styleName = "manuals.css"
@@ -27,7 +26,7 @@ var style []byte
 // names lists the files of the set.
 func names() ([]string, error) {
 	list := []string{styleName}
-	err := fs.WalkDir(docs.Files, ".", func(name string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
@@ -47,7 +46,7 @@ func read(name string) ([]byte, error) {
 	}
 	switch path.Ext(name) {
 	case ".md":
-		text, err := docs.Files.ReadFile(name)
+		text, err := Files.ReadFile(name)
 		return unlinkSource(text), err
 	case ".html":
 		text, err := read(strings.TrimSuffix(name, ".html") + ".md")
@@ -56,7 +55,7 @@ func read(name string) ([]byte, error) {
 		}
 		return render(text)
 	}
-	return docs.Files.ReadFile(name)
+	return Files.ReadFile(name)
 }
 
 // sourceLink matches a link from the manuals' folder to another file of the repository.
