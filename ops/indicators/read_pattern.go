@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/indicators/internal/stixpattern"
 	"example.org/hotline/ops/input/ipvalue"
 )
 
@@ -25,7 +24,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		r.addTrafficRecord(trafficRecord{reportMetadata: from, ends: addressesInText(text)})
 		return
 	}
-	tree, err := stixpattern.ParsePattern(text)
+	tree, err := ParsePattern(text)
 	var terms []conjunction
 	if err == nil {
 		budget := min(4096+16*len(text), maxPatternValues, maxReportValues-r.patternValues)
@@ -76,7 +75,7 @@ const (
 	propertyMention // any other property with an address in its value
 )
 
-func comparedTrafficField(c *stixpattern.PatternComparison) trafficField {
+func comparedTrafficField(c *PatternComparison) trafficField {
 	object, path, _ := strings.Cut(c.Path, ":")
 	value := path == "value" || strings.HasSuffix(path, ".value")
 	switch {
@@ -104,7 +103,7 @@ func comparedTrafficField(c *stixpattern.PatternComparison) trafficField {
 
 // condition is a comparison in a STIX pattern that concerns addresses.
 type condition struct {
-	*stixpattern.PatternComparison
+	*PatternComparison
 	property trafficField
 }
 
@@ -122,8 +121,8 @@ type patternExpander struct{ budget int }
 
 var errTooManyTerms = errors.New("it has too many combinations")
 
-func (x *patternExpander) expandToConjunctions(n *stixpattern.PatternNode) ([]conjunction, error) {
-	if n.Op == stixpattern.PatternCompare {
+func (x *patternExpander) expandToConjunctions(n *PatternNode) ([]conjunction, error) {
+	if n.Op == PatternCompare {
 		if p := comparedTrafficField(&n.Comparison); p != propertyOther {
 			return []conjunction{{{&n.Comparison, p}}}, nil
 		}
@@ -137,7 +136,7 @@ func (x *patternExpander) expandToConjunctions(n *stixpattern.PatternNode) ([]co
 			return nil, err
 		case i == 0:
 			all = next
-		case n.Op == stixpattern.PatternAnd, n.Op == stixpattern.PatternSequence && areSourceAndDestination(all, next):
+		case n.Op == PatternAnd, n.Op == PatternSequence && areSourceAndDestination(all, next):
 			if all, err = x.crossProduct(all, next); err != nil {
 				return nil, err
 			}

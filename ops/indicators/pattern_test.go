@@ -1,4 +1,4 @@
-package stixpattern
+package indicators
 
 import (
 	"fmt"

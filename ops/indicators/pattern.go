@@ -1,8 +1,8 @@
-// Package stixpattern parses the patterns of STIX 2.0 and 2.1 indicators.
+// Package indicators parses the patterns of STIX 2.0 and 2.1 indicators.
 //
 // It also accepts three common deviations from the grammar: keywords in lower case, strings in
 // double quotes, and a comparison without its square brackets.
-package stixpattern
+package indicators
 
 import (
 	"fmt"
