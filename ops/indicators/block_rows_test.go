@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // Promise: a network is blocked up to the widest size, and no wider.
@@ -55,7 +55,7 @@ func TestListingBlocksOnlyItsOwnValue(t *testing.T) {
 func TestValueWithoutItsPort(t *testing.T) {
 	for word, want := range map[string]string{"192.0.2.1:80": "192.0.2.1", "[2001:db8::1]:80": "2001:db8::1",
 		"2001:db8::1:80": "2001:db8::1:80", "bad.example:80": "bad.example:80"} {
-		if got := ipvalue.WithoutPort(word); got != want {
+		if got := ipaddr.WithoutPort(word); got != want {
 			t.Errorf("%s gives %s, want %s", word, got, want)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // Desks copy: a request takes the rows of its warning, and a warning those of the inquiry that it
@@ -141,7 +141,7 @@ func (all *claims) drop(x listed, r *Report, at time.Time) {
 
 // canonical spells an indicator or a network in one way. A network of one is its address.
 func canonical(x listed) listed {
-	return listed{row: x.row, indicator: ipvalue.Plain(x.indicator + x.network)}
+	return listed{row: x.row, indicator: ipaddr.Plain(x.indicator + x.network)}
 }
 
 // withoutTargets returns a value as a desk passes it on to others than the victim.
@@ -160,7 +160,7 @@ func (all *claims) partsOf(x listed) []listed {
 		return slices.Clip(list)
 	}
 	add := func(value string) { list = append(list, canonical(listed{indicator: value})) }
-	for _, addr := range ipvalue.In(text) {
+	for _, addr := range ipaddr.In(text) {
 		if addr.Is4() || list == nil { // a second IPv6 address may be another reading of the first
 			add(addr.String())
 		}

@@ -12,8 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -161,7 +160,7 @@ func (c *trafficCollector) addTrafficRecord(k trafficRecord) {
 // parseAddressOrNetwork parses a value that must be an address or a network, and records a problem
 // otherwise.
 func (c *trafficCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
-	net, _ := ipvalue.Parse(text)
+	net, _ := ipaddr.Parse(text)
 	if !net.IsValid() {
 		c.noteUnreadablePart("%.80q is not an address", text)
 	}
@@ -224,7 +223,7 @@ func (c *trafficCollector) countFindingsAndOmissions() {
 // traffic record made the source of a finding.
 func (c *trafficCollector) dropRedundantOmissions() {
 	for i := range c.Findings {
-		from, to := ipvalue.Single(c.Findings[i].From), ipvalue.Single(c.Findings[i].To)
+		from, to := ipaddr.Single(c.Findings[i].From), ipaddr.Single(c.Findings[i].To)
 		c.note(from, func(a *knownAddress) { a.told = true })
 		c.note(to, func(a *knownAddress) { a.target = true })
 	}
@@ -367,11 +366,11 @@ func addressesInText(text string) (addrs []endpoint) {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./:", r)
 	}
 	var nets []netip.Prefix
-	for word := range strings.FieldsFuncSeq(defang.Refang(text), separates) {
+	for word := range strings.FieldsFuncSeq(ipaddr.Refang(text), separates) {
 		if strings.Count(word, ".") < 3 && strings.Count(word, ":") < 7 && !strings.Contains(word, "::") {
 			continue
 		}
-		if net := ipvalue.Of(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
+		if net := ipaddr.Of(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
 			if len(nets) == cap(nets) {
 				// append alone would allocate five times the final size of a long list.
 				nets = slices.Grow(nets, min(3*len(nets), maxFindings-len(nets))+1)

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode"
 
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // inputTag is a tag in any of its forms: a text, an object with a name or value, or a link to one.
@@ -434,7 +434,7 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 	var port uint16
 	switch kind := a.Type.lower(); kind {
 	case "ip-src", "ip-dst", "ip-src|port", "ip-dst|port":
-		if net, port = ipvalue.Parse(first); !net.IsValid() {
+		if net, port = ipaddr.Parse(first); !net.IsValid() {
 			c.parseAddressOrNetwork(value)
 		}
 		if role >= roleDestination && !a.Deleted.isTrue() {
@@ -443,11 +443,11 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 	case "domain|ip":
 		net, _ = c.parseAddressOrNetwork(cmp.Or(second, first))
 	case "domain", "hostname", "hostname|port", "url", "uri":
-		if net = ipvalue.Of(first); !net.IsValid() && role != roleSource {
+		if net = ipaddr.Of(first); !net.IsValid() && role != roleSource {
 			return nil
 		}
 	default:
-		if net, _ = ipvalue.Parse(value); !net.IsValid() || role == roleListed {
+		if net, _ = ipaddr.Parse(value); !net.IsValid() || role == roleListed {
 			ends, label := addressesInText(value), a.label()
 			for i := range ends {
 				ends[i].tlp = label.tlp

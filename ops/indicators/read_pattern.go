@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // Limits on the values in the combinations of one pattern, and of all patterns of a report.
@@ -221,7 +221,7 @@ func (r *stixReader) endpointOfCondition(c condition, value string, role traffic
 		e.void = whyMentioned
 	}
 	numeric := strings.Trim(value, "0123456789.") == "" && strings.Count(value, ".") == 3
-	if e.net = ipvalue.Of(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
+	if e.net = ipaddr.Of(value); !e.net.IsValid() && (c.property == propertyAddress || numeric) {
 		r.parseAddressOrNetwork(value)
 	}
 	return e

@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -605,7 +605,7 @@ func (o *inputObject) lacksIDSFlag(isTrafficBetweenHosts bool) bool {
 // endpointOfObservable returns the address and role of a STIX observable. For a host name the
 // endpoint has no address.
 func (r *stixReader) endpointOfObservable(o *inputObject, role trafficRole) endpoint {
-	e := endpoint{net: ipvalue.Of(string(o.Value)), role: role, tlp: o.tlp}
+	e := endpoint{net: ipaddr.Of(string(o.Value)), role: role, tlp: o.tlp}
 	if role == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
 		e.net, _ = r.parseAddressOrNetwork(string(o.Value))
 	}

@@ -16,9 +16,7 @@ import (
 	"golang.org/x/text/width"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipscope"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 )
@@ -42,7 +40,7 @@ const (
 )
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
-func Refang(text string) string { return defang.Refang(text) }
+func Refang(text string) string { return ipaddr.Refang(text) }
 
 var (
 	// listItem matches the first item of a list: an optional label, a value, an optional remark.
@@ -75,7 +73,7 @@ var (
 // the whole as plain text: an address in a sentence may be the victim's.
 func parseObservables(text string) []observable {
 	tidy := width.Fold.String(strict.Bare(strings.Join(strings.Fields(text), " ")))
-	rest := defang.Refang(tidy)
+	rest := ipaddr.Refang(tidy)
 	defanged := rest != tidy
 	var all []observable
 	for {
@@ -123,14 +121,14 @@ func (o observable) network() netip.Prefix {
 	if o.category != networkActivity {
 		return netip.Prefix{}
 	}
-	return ipvalue.Of(o.value)
+	return ipaddr.Of(o.value)
 }
 
 // isUnsafeToBlock reports whether blocking the value would cut the recipient off from a large part
 // of the Internet, or from its internal hosts.
 func (o observable) isUnsafeToBlock() bool {
 	p := o.network()
-	return p.IsValid() && (!ipscope.IsPublicNetwork(p) || embeddedIPv4.Overlaps(p) ||
+	return p.IsValid() && (!ipaddr.IsPublicNetwork(p) || embeddedIPv4.Overlaps(p) ||
 		p.Bits() < widestIPv4 || p.Addr().Is6() && p.Bits() < widestIPv6)
 }
 

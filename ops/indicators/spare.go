@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/ops/indicators/spared"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // sparing returns why a value must not be blocked, whatever its author says. For a network it also
@@ -73,7 +73,7 @@ func (r *Report) withRest(values []observable) []observable {
 	for _, o := range values {
 		_, rest := r.sparing(o)
 		for _, p := range rest {
-			part, _ := parseObservable(ipvalue.Text(p), "", false)
+			part, _ := parseObservable(ipaddr.Text(p), "", false)
 			part.remark, part.row = "part of "+o.value, o.key()
 			values = append(values, part)
 		}

@@ -7,8 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
@@ -19,7 +18,7 @@ import (
 // FilterHits returns the hits that match every word of a query. A word is an address or a network
 // at either end, a port, a direction, or a part of a rule, protocol, sensor, reporter or party.
 func FilterHits(hits []hotline.Hit, query string) []hotline.Hit {
-	words := strings.Fields(strings.ToLower(strings.ReplaceAll(defang.Refang(query), ",", " ")))
+	words := strings.Fields(strings.ToLower(strings.ReplaceAll(ipaddr.Refang(query), ",", " ")))
 	return slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return !hitMatches(&h, word) })
 	})
@@ -27,7 +26,7 @@ func FilterHits(hits []hotline.Hit, query string) []hotline.Hit {
 
 func hitMatches(h *hotline.Hit, word string) bool {
 	addresses := slices.Concat(h.From, h.To)
-	if networks, err := strict.Networks(ipvalue.WithoutPort(word)); err == nil {
+	if networks, err := strict.Networks(ipaddr.WithoutPort(word)); err == nil {
 		return slices.ContainsFunc(addresses, func(text string) bool {
 			return compose.AnyNetworkContains(networks, history.Addr(text))
 		})

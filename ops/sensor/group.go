@@ -7,7 +7,7 @@ import (
 	"net/netip"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // eventGroupID holds the values by which events are grouped into one hit. A hit about reflectors
@@ -75,7 +75,7 @@ func (g *aggregator) groupForEvent(e *event) eventGroupID {
 // destination are inside the party's territory.
 func (g *aggregator) setInboundOrOutbound(e *event, id *eventGroupID) {
 	from, to := g.territorySideOf(e.from), g.territorySideOf(e.to)
-	id.Known = ipscope.IsPublic(e.to) || to == sideInside
+	id.Known = ipaddr.IsPublic(e.to) || to == sideInside
 	id.Direction = trafficDirection(from, to)
 	switch {
 	case e.nature == hotline.HitExposure && from == sideInside:
@@ -88,13 +88,13 @@ func (g *aggregator) setInboundOrOutbound(e *event, id *eventGroupID) {
 	if g.territory.Len() == 0 {
 		e.notes |= noteNoTerritory
 	}
-	if from == sideUnknown && e.from.IsValid() && !ipscope.IsPublic(e.from) {
+	if from == sideUnknown && e.from.IsValid() && !ipaddr.IsPublic(e.from) {
 		e.notes |= notePrivateFrom
 	}
 	switch {
 	case !e.to.IsValid():
 		e.notes |= noteNobody
-	case to == sideUnknown && !ipscope.IsPublic(e.to):
+	case to == sideUnknown && !ipaddr.IsPublic(e.to):
 		e.notes |= notePrivateTo
 	}
 }
@@ -119,9 +119,9 @@ func (g *aggregator) territorySideOf(addr netip.Addr) side {
 		return sideOutside
 	case g.territory.Contains(addr):
 		return sideInside
-	case ipscope.IsPublic(addr) && g.territory.Len() == 0:
+	case ipaddr.IsPublic(addr) && g.territory.Len() == 0:
 		return sideUnknown
-	case ipscope.IsPublic(addr) || g.opt.Place == PlaceOutside:
+	case ipaddr.IsPublic(addr) || g.opt.Place == PlaceOutside:
 		return sideOutside
 	case g.opt.Place == PlaceInside:
 		return sideInside

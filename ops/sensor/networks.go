@@ -19,7 +19,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -130,7 +130,7 @@ func parseRIRRow(row []string, party hotline.Party) ([]netip.Prefix, error) {
 // Summarise returns the shortest sorted list of networks that covers the same public addresses.
 // Private ranges are dropped, since they mean something different at every site.
 func Summarise(list []netip.Prefix) (out []netip.Prefix) {
-	list = slices.DeleteFunc(slices.Clone(list), func(p netip.Prefix) bool { return !ipscope.IsPublic(p.Addr()) })
+	list = slices.DeleteFunc(slices.Clone(list), func(p netip.Prefix) bool { return !ipaddr.IsPublic(p.Addr()) })
 	slices.SortFunc(list, netip.Prefix.Compare)
 	for _, p := range list {
 		if n := len(out); n > 0 && out[n-1].Overlaps(p) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -56,7 +56,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}
-	if public, _ := values.Address(rec.natFrom); ipscope.IsPublicNameOf(public, o.from) {
+	if public, _ := values.Address(rec.natFrom); ipaddr.IsPublicNameOf(public, o.from) {
 		o.from, o.sourcePort = public, rec.natPort
 	}
 	if o.to, err = parseAddress("destination address", rec.to); err != nil {

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -37,7 +37,7 @@ const (
 // countries could not replace the lists: it names one country for each address, although two
 // parties may claim the same network.
 type Parties struct {
-	table   networks.Networks
+	table   ipaddr.Networks
 	counts  map[hotline.Party]int
 	skipped []string
 }

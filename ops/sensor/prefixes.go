@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -19,7 +19,7 @@ const MaxPrefixes = 100_000
 // declaration alone decides that a hit left the territory; no table of countries is consulted. A
 // set is immutable and safe for concurrent use.
 type Prefixes struct {
-	table  networks.Networks
+	table  ipaddr.Networks
 	digest string
 }
 

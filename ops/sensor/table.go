@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
@@ -198,7 +198,7 @@ func (t *tableReader) cellAddress(names ...string) (netip.Addr, error) {
 	if text == "" {
 		return netip.Addr{}, nil
 	}
-	return parseAddress(names[0], defang.Refang(text))
+	return parseAddress(names[0], ipaddr.Refang(text))
 }
 
 // readTime sets the time from a cell that a spreadsheet may have reformatted. fallback is the zone

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
@@ -133,7 +133,7 @@ func isUnlikelyMove(from, to netip.Addr) bool {
 	if to.IsLoopback() {
 		return !from.IsLoopback()
 	}
-	return !to.IsGlobalUnicast() || ipscope.IsPublic(from) && !ipscope.IsPublic(to)
+	return !to.IsGlobalUnicast() || ipaddr.IsPublic(from) && !ipaddr.IsPublic(to)
 }
 
 func (j *nodeJobs) saveNewAddresses() error {

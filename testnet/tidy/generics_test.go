@@ -16,7 +16,7 @@ import (
 // elsewhere, the packages that may do so. A name with a slash at its end stands for every package
 // below.
 var genericHomes = map[string][]string{
-	"github.com/gaissmai/bart":         {"ops/input/networks"},
+	"github.com/gaissmai/bart":         {"ops/input/ipaddr"},
 	"github.com/benbjohnson/immutable": {"hotline/replica"},
 	// The released link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
 	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "ops/node",

@@ -18,8 +18,7 @@ import (
 
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -166,7 +165,7 @@ func (b *builder) add(entry string, forces bool) error {
 	}
 	list, err := strict.Networks(entry)
 	if err != nil { // most entries are not defanged, and undoing that is slow
-		entry = defang.Refang(entry)
+		entry = ipaddr.Refang(entry)
 		list, err = strict.Networks(entry)
 	}
 	for _, p := range list {
@@ -260,7 +259,7 @@ func (b *builder) addWarningEntry(listType, entry string) (ok bool) {
 		return true
 	}
 	if a, err := netip.ParseAddr(entry); err == nil {
-		b.spare.AddPrefix(ipvalue.Single(a))
+		b.spare.AddPrefix(ipaddr.Single(a))
 		return true
 	}
 	if listType == "string" {

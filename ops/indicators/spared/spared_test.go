@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // decide returns the reason for a value, and the prefixes that are blocked in its place.
 func decide(l *List, value string) string {
-	p, _ := ipvalue.Parse(value)
+	p, _ := ipaddr.Parse(value)
 	if !p.IsValid() {
 		return string(l.Domain(value))
 	}

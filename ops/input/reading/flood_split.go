@@ -8,8 +8,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipscope"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // ErrNoLeastCount says that the officer has not chosen the count that a source must reach.
@@ -30,7 +29,7 @@ type AddressOwners struct {
 // territory, whatever another party lists.
 func (o AddressOwners) of(addr netip.Addr) []hotline.Party {
 	return slices.DeleteFunc(slices.Clone(o.Of(addr)), func(p hotline.Party) bool {
-		return p != o.Self && (slices.Contains(o.Ignored, p) || !ipscope.IsPublic(addr))
+		return p != o.Self && (slices.Contains(o.Ignored, p) || !ipaddr.IsPublic(addr))
 	})
 }
 
@@ -111,7 +110,7 @@ type NetworkClaim struct {
 
 // CompareClaims sets the widest networks and the overlaps of each claim.
 func CompareClaims(claims map[hotline.Party]*NetworkClaim) {
-	var all networks.Networks
+	var all ipaddr.Networks
 	overlaps := map[hotline.Party]map[hotline.Party]bool{}
 	for party, c := range claims {
 		overlaps[party] = map[hotline.Party]bool{}

@@ -7,8 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipscope"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // ErrNoTarget says that the officer has chosen no target.
@@ -67,7 +66,7 @@ func (l *Flood) Tally(t TargetChoice) (*Tally, error) {
 	if len(t.Chosen) == 0 && !t.Server.IsValid() {
 		return nil, ErrNoTarget
 	}
-	var chosen networks.Networks
+	var chosen ipaddr.Networks
 	for _, network := range t.Chosen {
 		chosen.Add(network)
 	}
@@ -79,7 +78,7 @@ func (l *Flood) Tally(t TargetChoice) (*Tally, error) {
 			continue
 		}
 		tally.Chosen = append(tally.Chosen, target)
-		if ipscope.IsPublicNameOf(server, target.Addr) {
+		if ipaddr.IsPublicNameOf(server, target.Addr) {
 			isRenamed[target.Addr], tally.Public = true, server
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/testnet/greedy"
 )
 
@@ -21,7 +21,7 @@ var (
 
 // owners has XB as the victim. XD lists a part of XC's network.
 func owners() AddressOwners {
-	var lists networks.Networks
+	var lists ipaddr.Networks
 	for network, party := range map[string]hotline.Party{"198.51.100.0/24": "XA", "2001:db8:a::/48": "XA",
 		"203.0.113.0/24": "XB", "192.0.2.0/24": "XC", "192.0.2.240/28": "XD", "10.0.0.0/8": "XD"} {
 		lists.Add(netip.MustParsePrefix(network), party)

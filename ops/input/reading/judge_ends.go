@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
@@ -165,10 +165,10 @@ func (j *judge) placePort(row *Row, r *assign.Record) {
 func (j *judge) usePublicEnds(r *assign.Record) {
 	replace := func(list []values.End, port *uint16, public values.End) {
 		for i, e := range list {
-			if ipscope.IsPublicNameOf(public.Addr, e.Addr) {
+			if ipaddr.IsPublicNameOf(public.Addr, e.Addr) {
 				list[i], *port = public, 0
 				values.AddName(&j.Remarks.Unused, e.Address())
-			} else if public.Addr != e.Addr && ipscope.IsPublic(public.Addr) {
+			} else if public.Addr != e.Addr && ipaddr.IsPublic(public.Addr) {
 				values.AddName(&j.Remarks.Unused, public.Address())
 			}
 		}

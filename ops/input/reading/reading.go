@@ -33,7 +33,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/split"
@@ -173,7 +173,7 @@ func Unread(r *Result) (list []*values.Problem) {
 // PrivateSources returns the sources that mean nothing outside their own network.
 func (r *Result) PrivateSources() (list []string) {
 	for _, row := range r.Rows {
-		if addr, err := netip.ParseAddr(row.Source); err == nil && ipscope.IsPrivate(addr) {
+		if addr, err := netip.ParseAddr(row.Source); err == nil && ipaddr.IsPrivate(addr) {
 			values.AddName(&list, row.Source)
 		}
 	}

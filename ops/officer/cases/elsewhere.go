@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
@@ -135,11 +135,11 @@ func blocksOf(values ...string) (list []block) {
 	for _, v := range seq.Unique(values) {
 		networks := indicators.Networks([]string{v})
 		for _, network := range networks {
-			list = append(list, block{ipvalue.Text(network), network})
+			list = append(list, block{ipaddr.Text(network), network})
 		}
 		// Words, such as the name of a sensor's rule, tie no two attacks together.
 		if networks == nil && v != "" && (!strings.Contains(v, " ") || len(indicators.FilterUnrecognised([]string{v})) == 0) {
-			list = append(list, block{text: ipvalue.Plain(v)})
+			list = append(list, block{text: ipaddr.Plain(v)})
 		}
 	}
 	return list

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/indicators/spared"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
@@ -148,7 +148,7 @@ func (s *Reader) addSpared(ctx context.Context, it *desk.InboxItem, st *hotline.
 	}
 	named := indicators.Networks(texts)
 	for _, row := range r.Traffic.Rows {
-		named = append(named, ipvalue.Of(row.Source))
+		named = append(named, ipaddr.Of(row.Source))
 	}
 	if named == nil {
 		return nil
@@ -190,7 +190,7 @@ func (s *Reader) nodesListedBefore(ctx context.Context, it *desk.InboxItem, st *
 
 func nodesWithin(d *hotline.SignedDirectory, networks []netip.Prefix) (list []netip.Addr) {
 	for _, n := range d.Nodes {
-		addr := ipvalue.Of(n.Addr).Addr()
+		addr := ipaddr.Of(n.Addr).Addr()
 		if slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			list = append(list, addr)
 		}

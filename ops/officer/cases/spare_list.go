@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/profile"
@@ -50,7 +50,7 @@ func (s *Reader) nodesAmong(ctx context.Context, st *hotline.Statement, sources 
 	everListed := map[netip.Addr]bool{}
 	for _, d := range s.Documents.AllDirectories() {
 		for _, n := range d.Nodes {
-			everListed[ipvalue.Of(n.Addr).Addr()] = true
+			everListed[ipaddr.Of(n.Addr).Addr()] = true
 		}
 	}
 	var named []netip.Prefix

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/draft"
@@ -334,7 +334,7 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
 	c := reading.Context{Now: s.Time().Std(), Inbound: inbound}
-	var territory networks.Networks // A large state has 40,000 networks, and a log a million lines.
+	var territory ipaddr.Networks // A large state has 40,000 networks, and a log a million lines.
 	for _, network := range s.OurNetworks() {
 		territory.Add(network)
 	}

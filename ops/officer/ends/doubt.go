@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
@@ -156,7 +156,7 @@ func (m *mentions) read(words *regexp.Regexp, line string) {
 	if m.addresses == nil {
 		m.addresses = map[string]bool{}
 	}
-	found := ipvalue.In(line)
+	found := ipaddr.In(line)
 	for _, addr := range found {
 		m.addresses[addr.String()] = true
 	}

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/split"
@@ -331,7 +331,7 @@ func (l *Log) tally(t Targets) (*reading.Tally, error) {
 // errNoTraffic says that the chosen targets are not in the log. Often the officer has given the
 // public address of a server that logs its private one.
 func (l *Log) errNoTraffic() error {
-	if len(l.Targets) == 0 || !ipscope.IsPrivate(l.Targets[0].Addr) {
+	if len(l.Targets) == 0 || !ipaddr.IsPrivate(l.Targets[0].Addr) {
 		return fault.SayWrong(FieldTargets, "flood-no-traffic")
 	}
 	logged := l.Targets[0].Addr.String()

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
@@ -211,7 +211,7 @@ func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 	dated.Now = func() time.Time { return p.act.Issued.Std() }
 	// The officer has named the targets as ours, so no missing list may keep them out of a request.
 	p.snapshot.Owners = p.claims.owners(p.act.Ignored)
-	p.snapshot.Owners.AddList(p.log.Party(), seq.Map(p.act.Targets, ipvalue.Of))
+	p.snapshot.Owners.AddList(p.log.Party(), seq.Map(p.act.Targets, ipaddr.Of))
 	for _, x := range p.items {
 		x.Ticked = x.Step.MayTick() && (to == nil || slices.Contains(to, x.Party))
 		if !x.Ticked || x.sample != nil {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
@@ -20,7 +20,7 @@ import (
 // privateAmong returns the busiest of the chosen targets that the log gives a private address.
 func privateAmong(t *reading.Tally) (list []string) {
 	for _, target := range t.Chosen {
-		if ipscope.IsPrivate(target.Addr) && len(list) < maxTargetsShown {
+		if ipaddr.IsPrivate(target.Addr) && len(list) < maxTargetsShown {
 			list = append(list, target.Addr.String())
 		}
 	}
@@ -36,7 +36,7 @@ func (l *Log) AskPublic(b *codebook.Book, t Targets) string {
 	return b.Text("write.flood-ask-public", "list", joinTargets(privateAmong(tally)))
 }
 
-func isPrivate(target string) bool { return ipscope.IsPrivate(history.Addr(target)) }
+func isPrivate(target string) bool { return ipaddr.IsPrivate(history.Addr(target)) }
 
 // nameOfPrivate returns the name under which the store keeps the public address of a private one.
 // No statement has both, so only the drafter's machine can know that they belong together.
@@ -80,7 +80,7 @@ func (l *Log) TargetsLike(earlier []string) (t Targets) {
 		addr := history.Addr(target)
 		return slices.ContainsFunc(l.Targets, func(t reading.FloodTarget) bool { return t.Addr == addr })
 	})
-	logsPrivate := slices.ContainsFunc(l.Targets, func(t reading.FloodTarget) bool { return ipscope.IsPrivate(t.Addr) })
+	logsPrivate := slices.ContainsFunc(l.Targets, func(t reading.FloodTarget) bool { return ipaddr.IsPrivate(t.Addr) })
 	if len(unlogged) != 1 || !logsPrivate && l.Untargeted == 0 {
 		return Targets{Chosen: earlier}
 	}

@@ -10,8 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/dayonly"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
@@ -53,7 +52,7 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 	case fieldName == schema.Network:
 		return parseNetworkList
 	case fieldName == schema.Target:
-		return func(text string) ([]string, error) { return splitList(defang.Refang(text)), nil }
+		return func(text string) ([]string, error) { return splitList(ipaddr.Refang(text)), nil }
 	case fieldName == schema.Concerned:
 		return func(text string) ([]string, error) {
 			return strings.Fields(strings.ToUpper(strings.Join(splitList(text), " "))), nil
@@ -106,13 +105,13 @@ func asMalformedFailure(err error) error {
 
 // parseNetworkList reads a list of networks, ranges and addresses. An address is a network of one.
 func parseNetworkList(text string) (list []string, err error) {
-	for _, part := range splitList(defang.Refang(codebook.WithoutIsolates(text))) {
+	for _, part := range splitList(ipaddr.Refang(codebook.WithoutIsolates(text))) {
 		words := []string{part}
 		if _, err := strict.Networks(part); err != nil {
 			words = strings.Fields(part) // a range or a mask has spaces too, so it is tried first
 		}
 		for _, word := range words {
-			word = ipvalue.WithoutPort(word)
+			word = ipaddr.WithoutPort(word)
 			networks, err := strict.Networks(word)
 			if p, unread := netip.ParsePrefix(word); err != nil && unread == nil && p != p.Masked() {
 				return nil, asMalformedFailure(fault.SayWrong(schema.Network, "network-bits", "text", word, "address", p.Addr(),

@@ -9,8 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
@@ -65,8 +64,8 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 // addresses that cannot be read.
 func ParseEnds(a Answers) (said ends.EndsSaid, err error) {
 	read := func(name string) (list []string) {
-		for _, text := range splitList(defang.Refang(strings.Join(a[name], ","))) {
-			addr, unread := netip.ParseAddr(ipvalue.WithoutPort(text))
+		for _, text := range splitList(ipaddr.Refang(strings.Join(a[name], ","))) {
+			addr, unread := netip.ParseAddr(ipaddr.WithoutPort(text))
 			if unread != nil {
 				err = fault.SayWrong(name, "end-unread", "text", prose.Cut(prose.OneLine(text), 50))
 				continue

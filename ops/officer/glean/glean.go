@@ -12,7 +12,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // Addresses returns the IP addresses in a text, with repetitions.
@@ -23,7 +23,7 @@ func Addresses(text string) (list []netip.Addr) {
 }
 
 func addressesInLine(line string) []netip.Addr {
-	return append(ipvalue.In(line), ipvalue.InName(line)...)
+	return append(ipaddr.In(line), ipaddr.InName(line)...)
 }
 
 // Words calls visit for each word of a text, and for the host names and hashes inside its words, in

@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -109,7 +109,7 @@ func (r *reader) readLine(line string) {
 		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII }) {
 			plain = spelling.Plain(line)
 		}
-		r.visit(defang.Refang(plain))
+		r.visit(ipaddr.Refang(plain))
 
 		unescaped := unescape(line)
 		if unescaped == line {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/indicators/spared"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -77,7 +77,7 @@ func blockedValues(r *indicators.Report, accept func(netip.Prefix) bool) (list [
 	for _, l := range indicators.Listings([]indicators.Report{*r}) {
 		value := cmp.Or(l.Indicator, l.Row.Source)
 		networks := indicators.Networks([]string{value})
-		if len(networks) == 0 || !ipscope.IsPublicNetwork(networks[0]) || !accept(networks[0]) {
+		if len(networks) == 0 || !ipaddr.IsPublicNetwork(networks[0]) || !accept(networks[0]) {
 			continue
 		}
 		isSpared := slices.ContainsFunc(l.Spared(), func(v spared.Value) bool { return !v.InPart })

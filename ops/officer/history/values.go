@@ -11,8 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/glean"
 )
@@ -62,9 +61,9 @@ func Mentions(b hotline.Body) (addresses []netip.Addr, networks []netip.Prefix) 
 // Names reports whether an indicator or a network is the value that an officer has typed, or holds
 // the address that they have typed.
 func Names(text, typed string) bool {
-	addr, err := netip.ParseAddr(defang.Refang(typed))
+	addr, err := netip.ParseAddr(ipaddr.Refang(typed))
 	if network, wrong := netip.ParsePrefix(text); err != nil || wrong == nil && !network.IsSingleIP() {
-		return text != "" && ipvalue.Plain(text) == ipvalue.Plain(typed)
+		return text != "" && ipaddr.Plain(text) == ipaddr.Plain(typed)
 	}
 	return slices.Contains(glean.Addresses(text), addr.Unmap())
 }
@@ -86,7 +85,7 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 		for _, addr := range glean.Addresses(text) {
 			visit(addr.String(), true)
 		}
-		for line := range strings.Lines(strings.ToLower(defang.Refang(text))) {
+		for line := range strings.Lines(strings.ToLower(ipaddr.Refang(text))) {
 			line = strings.TrimSpace(line)
 			length := utf8.RuneCountInString(line)
 			visit(line, length >= shortestSentence || item && length >= shortestItem)

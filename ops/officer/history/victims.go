@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -19,7 +19,7 @@ type Owners struct {
 	Unread []hotline.Party
 	Others []*OtherConvention
 
-	lists   networks.Networks
+	lists   ipaddr.Networks
 	listing []hotline.Party // the parties that have a list
 	// Addresses whose party an officer or the victim has named. They override the lists.
 	settled map[netip.Addr]hotline.Party

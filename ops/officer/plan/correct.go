@@ -10,8 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
@@ -298,7 +297,7 @@ func oncePerEnds(rows []hotline.TrafficRow) (joined []hotline.TrafficRow) {
 
 // asInRow spells a typed address as rows do, so that thousands of them can be compared quickly.
 func asInRow(typed string) string {
-	if p := ipvalue.Of(defang.Refang(typed)); p.IsSingleIP() {
+	if p := ipaddr.Of(ipaddr.Refang(typed)); p.IsSingleIP() {
 		return p.Addr().Unmap().String()
 	}
 	return ""

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
 )
@@ -62,12 +62,12 @@ func (v TypedValues) Mark(text string, limit int) string {
 
 func (v TypedValues) replace(text, mark string) string {
 	for _, typed := range v {
-		value := defang.Refang(typed)
+		value := ipaddr.Refang(typed)
 		if addr, err := netip.ParseAddr(value); err == nil {
 			text = indicators.ReplaceAddresses(text, mark, func(a netip.Addr) bool { return a == addr.Unmap() })
 			continue
 		}
-		spellings, err := defang.DefangedPattern(value)
+		spellings, err := ipaddr.DefangedPattern(value)
 		if err != nil || value == "" {
 			continue // not text, so no report has it among its words
 		}

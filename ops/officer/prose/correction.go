@@ -9,8 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // maxValues limits the values in one sentence about a correction.
@@ -92,8 +91,8 @@ func takenOffLists(c *casefile.Correction, known []string) (wrong []string) {
 	known = slices.Concat(known, casefile.Listed(c.Main.Body))
 	for _, retraction := range c.Retractions {
 		for _, typed := range NamedAsWrong(retraction.Body) {
-			address := ipvalue.Of(defang.Refang(typed))
-			value := ipvalue.Text(address)
+			address := ipaddr.Of(ipaddr.Refang(typed))
+			value := ipaddr.Text(address)
 			if address.IsSingleIP() && !slices.Contains(known, value) && !slices.Contains(wrong, value) {
 				wrong = append(wrong, value)
 			}

@@ -9,8 +9,7 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
 
-	"example.org/hotline/ops/input/defang"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // variants maps letters that people interchange, and that Unicode does not decompose, to one form.
@@ -61,7 +60,7 @@ func foldRune(b *strings.Builder, r rune) {
 
 // foldAndRefang folds text and undoes defanging, so that 198.51.100[.]7 reads as an address.
 func foldAndRefang(text string) string {
-	return defang.Refang(strings.Join(strings.Fields(foldCaseAndAccents(text)), " "))
+	return ipaddr.Refang(strings.Join(strings.Fields(foldCaseAndAccents(text)), " "))
 }
 
 // findFoldedWordRange returns the byte range of line that equals word after folding, or an empty
@@ -127,6 +126,6 @@ func parseNetwork(word string) (netip.Prefix, bool) {
 			word = strings.Join(parts[:4], ".")
 		}
 	}
-	p, _ := ipvalue.Parse(word)
+	p, _ := ipaddr.Parse(word)
 	return p, p.IsValid()
 }

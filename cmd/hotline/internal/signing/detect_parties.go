@@ -5,13 +5,13 @@ import (
 	"fmt"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // readPartyNetworks fetches the parties' lists. A reporter may not read them, and a failure must
 // not hold up the hits.
-func readPartyNetworks(ctx context.Context, s *cli.Session) *networks.Networks {
-	table := new(networks.Networks)
+func readPartyNetworks(ctx context.Context, s *cli.Session) *ipaddr.Networks {
+	table := new(ipaddr.Networks)
 	if !s.Profile().MayTriage() {
 		return table
 	}

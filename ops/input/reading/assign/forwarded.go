@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/split"
@@ -100,7 +100,7 @@ func chainsIn(text string) (chains []string) {
 func hasForwarded(v *split.Record) bool {
 	source := slices.IndexFunc(v.Fields, func(m split.Field) bool { return m.Kind == field.Source })
 	isOther := func(x values.Mention) bool {
-		return ipscope.IsPublic(x.Addr) && x.Address() != v.Fields[source].Value
+		return ipaddr.IsPublic(x.Addr) && x.Address() != v.Fields[source].Value
 	}
 	return slices.ContainsFunc(v.Fields, func(m split.Field) bool {
 		return m.Kind == field.Forwarded && slices.ContainsFunc(m.Found, isOther)
@@ -117,7 +117,7 @@ func (r *Record) Chain() []values.End {
 	chain := r.Forwarded
 	if r.SourceIsChain && len(r.Sources) > 1 {
 		all := r.Sources
-		chain = slices.DeleteFunc(slices.Clone(all), func(e values.End) bool { return !ipscope.IsPublic(e.Addr) })
+		chain = slices.DeleteFunc(slices.Clone(all), func(e values.End) bool { return !ipaddr.IsPublic(e.Addr) })
 		r.Sources = all[len(all)-1:]
 		if len(chain) > 0 {
 			r.Sources = chain[len(chain)-1:]

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
@@ -102,7 +102,7 @@ func (d *reader) readSenders(header split.Part) {
 	found, _ := values.FindAddresses(from)
 	for _, m := range found {
 		isKnown := slices.ContainsFunc(d.Mail.Senders, func(r *Record) bool { return r.Sources[0].Addr == m.Addr })
-		if m.Broken || !ipscope.IsPublic(m.Addr) || isKnown || len(d.Mail.Senders) == maxSenders {
+		if m.Broken || !ipaddr.IsPublic(m.Addr) || isKnown || len(d.Mail.Senders) == maxSenders {
 			continue
 		}
 		r := &Record{Line: header.Line, Text: from}

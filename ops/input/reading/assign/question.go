@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/split"
@@ -187,7 +187,7 @@ func (q *Question) likelyEnds(t Territory) (source, target Field) {
 		case l == field.Neutral && q.all.Words && has(r.Targets, x.end.Addr):
 			l = field.ClaimsTarget
 		}
-		if n = int(l); across && (ipscope.IsPublic(x.end.Addr) || t.Side(x.end.Addr) > 0 && !t.Inbound) {
+		if n = int(l); across && (ipaddr.IsPublic(x.end.Addr) || t.Side(x.end.Addr) > 0 && !t.Inbound) {
 			n += 2 * t.Side(x.end.Addr)
 		}
 		return n, x.end.Address() != "" && l != field.Bystander && !q.isSyslogHost(x)
@@ -202,7 +202,7 @@ func (q *Question) likelyEnds(t Territory) (source, target Field) {
 		n, usable := score(x)
 		if !usable || x.end.Addr == source.end.Addr || source.Name == "" && n > int(field.ClaimsTarget) {
 			return 0
-		} else if ipscope.IsPrivate(x.end.Addr) && n == 0 && x.end.Port == 0 {
+		} else if ipaddr.IsPrivate(x.end.Addr) && n == 0 && x.end.Port == 0 {
 			return 0 // It may be any machine on the way, and means nothing to another state.
 		}
 		return 1 - n

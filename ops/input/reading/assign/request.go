@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/split"
 	"example.org/hotline/ops/input/reading/values"
@@ -34,7 +34,7 @@ func (q *Question) readRequest(t Territory) request {
 	peer, before := q.markForwardedPositions()
 	q.markForwardedNames()
 	isInside := func(x Field) bool {
-		return ipscope.IsPrivate(x.end.Addr) || t.IsSource != nil && t.IsSource(x.end.Addr) != t.Inbound
+		return ipaddr.IsPrivate(x.end.Addr) || t.IsSource != nil && t.IsSource(x.end.Addr) != t.Inbound
 	}
 	var server Field
 	switch {
@@ -143,7 +143,7 @@ func (q *Question) forwardedClients(peer Field) (list []Field) {
 			list = append(list, x)
 		}
 	}
-	isPrivate := func(x Field) bool { return ipscope.IsPrivate(x.end.Addr) }
+	isPrivate := func(x Field) bool { return ipaddr.IsPrivate(x.end.Addr) }
 	if public := slices.DeleteFunc(slices.Clone(list), isPrivate); len(public) > 0 {
 		list = public
 	}

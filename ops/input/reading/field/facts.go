@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/ipscope"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -163,7 +163,7 @@ func (r *Facts) Set(f Kind, value string, marks *values.Marks) (used bool, wrong
 	case f == Forwarded:
 		found, _ := values.FindAddresses(value)
 		for _, m := range found {
-			if !m.Broken && ipscope.IsPublic(m.Addr) {
+			if !m.Broken && ipaddr.IsPublic(m.Addr) {
 				r.Forwarded = append(r.Forwarded, m.End)
 			}
 		}
@@ -261,7 +261,7 @@ func (r *Facts) setTranslated(f Kind, value string) (used bool) {
 		if port, ok := values.Port(value); ok {
 			e.Port, used = port, true
 		}
-	} else if list, _ := values.FindAddresses(value); len(list) == 1 && !list[0].Broken && !ipscope.IsPublic(e.Addr) {
+	} else if list, _ := values.FindAddresses(value); len(list) == 1 && !list[0].Broken && !ipaddr.IsPublic(e.Addr) {
 		e.Addr, e.Port, used = list[0].Addr, cmp.Or(list[0].Port, e.Port), true
 	}
 	return used

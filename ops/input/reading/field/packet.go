@@ -46,7 +46,7 @@ func flagsOfLetters(letters string) (f Bits) {
 const zeekStates = `S[0-3FH]|REJ|RST[OR]|RSTOS0|RSTRH|SHR|OTH`
 
 var (
-	// tcpdumpFlags also matches "Flags [.]" after defang.Refang has taken its brackets.
+	// tcpdumpFlags also matches "Flags [.]" after ipaddr.Refang has taken its brackets.
 	tcpdumpFlags = lazy.Regexp(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
 	flowFlags    = values.Anchored(`(?:[C.][E.])?[U.][A.][P.][R.][S.][F.]`)
 	flagLetters  = lazy.Regexp(`^[FSRPAUEWC*-]{1,9}$`)

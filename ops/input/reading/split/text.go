@@ -7,7 +7,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/values"
@@ -45,7 +45,7 @@ func normalize(text string) string {
 	if strings.Contains(text, "*") {
 		text = emphasised().ReplaceAllString(text, "$1")
 	}
-	return values.WithPlainTimes(defang.Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
+	return values.WithPlainTimes(ipaddr.Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
 }
 
 var mailQuote = lazy.Regexp(`^(?: {0,3}>)+ ?`)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // End is one end of a connection. Its address is invalid if the text withholds it, as in "*:22" or
@@ -213,7 +213,7 @@ func SettleSlashes(list []Mention) {
 func Address(text string) (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
-		addr, err = netip.ParseAddr(defang.Refang(text))
+		addr, err = netip.ParseAddr(ipaddr.Refang(text))
 	}
 	return addr.Unmap().WithZone(""), err == nil
 }

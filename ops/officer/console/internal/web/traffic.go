@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/input/ipvalue"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
@@ -22,7 +22,7 @@ func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.Traf
 
 // StrikeWrong marks the rows with an end that a correction has taken back.
 func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
-	isWrong := func(end string) bool { return slices.Contains(wrong, ipvalue.WithoutPort(end)) }
+	isWrong := func(end string) bool { return slices.Contains(wrong, ipaddr.WithoutPort(end)) }
 	for n, row := range t.Rows {
 		t.Rows[n].WrongSource = isWrong(row.Source)
 		t.Rows[n].Wrong = isWrong(row.Source) || isWrong(row.Target)

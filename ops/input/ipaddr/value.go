@@ -1,5 +1,5 @@
-// Package ipvalue says which IP addresses a value or a text holds, whatever their port or spelling.
-package ipvalue
+// Package ipaddr says which IP addresses a value or a text holds, whatever their port or spelling.
+package ipaddr
 
 import (
 	"net/netip"
@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
-	"example.org/hotline/ops/input/defang"
 )
 
 // Single returns an address as a network of one.
@@ -19,7 +18,7 @@ func Single(a netip.Addr) netip.Prefix {
 // Parse reads an address, an address with a port, or a network, also if it is defanged.
 // Any other text gives an invalid prefix.
 func Parse(text string) (net netip.Prefix, port uint16) {
-	text = defang.Refang(strings.TrimSpace(text))
+	text = Refang(strings.TrimSpace(text))
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
 		return Single(a), 0
 	}
@@ -43,7 +42,7 @@ func Of(hostOrURL string) netip.Prefix {
 	if net, _ := Parse(hostOrURL); net.IsValid() {
 		return net
 	}
-	hostOrURL = defang.Refang(strings.TrimSpace(hostOrURL))
+	hostOrURL = Refang(strings.TrimSpace(hostOrURL))
 	if _, rest, ok := strings.Cut(hostOrURL, "://"); ok {
 		hostOrURL = rest
 	}
@@ -71,7 +70,7 @@ func Plain(value string) string {
 	if p, port := Parse(value); p.IsSingleIP() && port == 0 {
 		return Text(p)
 	}
-	return strings.ToLower(defang.Refang(strings.TrimSpace(value)))
+	return strings.ToLower(Refang(strings.TrimSpace(value)))
 }
 
 // WithoutPort returns the address in address:port, and any other word as it is.
@@ -83,9 +82,9 @@ func WithoutPort(word string) string {
 }
 
 // addressLike and address6Like match what may be an address in a text, defanged or not.
-var addressLike = lazy.Regexp(`(?i)\d{1,3}(?:` + defang.AnyDot + `\d{1,3}){3}`)
+var addressLike = lazy.Regexp(`(?i)\d{1,3}(?:` + AnyDot + `\d{1,3}){3}`)
 
-var address6Like = lazy.Regexp(`(?i)[0-9a-f]{0,4}(?:` + defang.AnyColon + `[0-9a-f]{0,5}){2,}`)
+var address6Like = lazy.Regexp(`(?i)[0-9a-f]{0,4}(?:` + AnyColon + `[0-9a-f]{0,5}){2,}`)
 
 var leadingZeros = lazy.Regexp(`(^|\.)0+(\d)`)
 
@@ -94,7 +93,7 @@ var leadingZeros = lazy.Regexp(`(^|\.)0+(\d)`)
 func Replace(text, with string, hide func(netip.Addr) bool) string {
 	replace := func(match string) string {
 		// A colon may join an IPv6 address to a label before it or a port after it.
-		plain := leadingZeros().ReplaceAllString(defang.Refang(match), "$1$2")
+		plain := leadingZeros().ReplaceAllString(Refang(match), "$1$2")
 		_, unlabelled, _ := strings.Cut(plain, ":")
 		for _, s := range []string{plain, unlabelled} {
 			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {

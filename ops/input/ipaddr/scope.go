@@ -1,7 +1,7 @@
-// Package ipscope says which IP addresses are public, and so mean the same to every party. The
+// Package ipaddr says which IP addresses are public, and so mean the same to every party. The
 // networks for documentation (RFC 5737, RFC 3849) count as public, so that an exercise behaves like
 // the real thing.
-package ipscope
+package ipaddr
 
 import (
 	"net/netip"

@@ -1,10 +1,8 @@
-package ipvalue
+package ipaddr
 
 import (
 	"net/netip"
 	"strings"
-
-	"example.org/hotline/ops/input/defang"
 )
 
 // The check before signing reads whole logs with this file, for which a regular expression is too
@@ -22,7 +20,7 @@ func In(text string) []netip.Addr {
 			return []netip.Addr{p.Addr()}
 		}
 	}
-	text = defang.Refang(text)
+	text = Refang(text)
 	return append(in4(text, "."), in6(text)...)
 }
 

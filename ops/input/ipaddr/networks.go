@@ -1,5 +1,5 @@
-// Package networks tells which parties list an IP address as theirs.
-package networks
+// Package ipaddr tells which parties list an IP address as theirs.
+package ipaddr
 
 import (
 	"iter"

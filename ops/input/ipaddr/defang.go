@@ -1,7 +1,7 @@
-// Package defang reads addresses, names and URLs that their author has defanged, so that no program
+// Package ipaddr reads addresses, names and URLs that their author has defanged, so that no program
 // makes a link of them: 198.51.100[.]7, hxxps://bad(dot)example. Every field, filter and reader of
 // a desk takes the spellings from here.
-package defang
+package ipaddr
 
 import (
 	"regexp"

@@ -1,16 +1,16 @@
-package networks_test
+package ipaddr_test
 
 import (
 	"fmt"
 	"net/netip"
 	"testing"
 
-	"example.org/hotline/ops/input/networks"
+	"example.org/hotline/ops/input/ipaddr"
 )
 
 // Promise: an address belongs to every party that lists it, however narrow another's network is.
 func TestEveryListingPartyIsNamed(t *testing.T) {
-	var table networks.Networks
+	var table ipaddr.Networks
 	network := netip.MustParsePrefix
 	if table.Len() != 0 || table.Overlaps(network("0.0.0.0/0")) || table.Parties(netip.IPv6Loopback()) != nil {
 		t.Error("the zero table is not empty")
