@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/dayonly"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -29,7 +28,7 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		}
 		isOfForm := f.Name != schema.Until || cmd.Name() == hotline.KindAdvanceNotice.String() // other verbs have an --until
 		isEnd := isOfForm && schema.ByFlag(f.Name).IsEnd
-		if isEnd && dayonly.DateOnly(f.Value.String()) != "" {
+		if isEnd && strict.DateOnly(f.Value.String()) != "" {
 			return // the form must see it as typed, because it means the end of that day
 		}
 		if err := normalizeFlagValue(f, canonicalize, stdin, warnings, signing.RefusesContentLater(cmd)); err != nil {

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/input/keypair"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/config"
 )
@@ -145,7 +144,7 @@ func clientTLSConfig(c *config.Page, trust *certificates) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	cert, err := keypair.KeyPair([]byte(text), []byte(text))
+	cert, err := strict.KeyPair([]byte(text), []byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
 	}

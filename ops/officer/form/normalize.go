@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/dayonly"
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
@@ -83,7 +82,7 @@ func normalizeTime(text string) string {
 
 // normalizeEnd is normalizeTime for the end of a period. A date alone includes that day.
 func normalizeEnd(text string) string {
-	if date := dayonly.DateOnly(text); date != "" {
+	if date := strict.DateOnly(text); date != "" {
 		return date + "T23:59:59Z"
 	}
 	return normalizeTime(text)

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/input/dayonly"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
@@ -250,7 +250,7 @@ func parseAnswer(q *guide.Question, line string) (list []string, wrong string) {
 // isEndDate reports whether an answer ends a period with a date alone. The form must see that as
 // typed, because it means the end of that day.
 func isEndDate(q *guide.Question, answer string) bool {
-	return schema.ByFlag(q.Name).IsEnd && dayonly.DateOnly(answer) != ""
+	return schema.ByFlag(q.Name).IsEnd && strict.DateOnly(answer) != ""
 }
 
 // promptOptions reads the further options of a question, up to an empty line.

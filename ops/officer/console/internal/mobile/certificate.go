@@ -14,7 +14,6 @@ import (
 
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/input/keypair"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -32,7 +31,7 @@ func (p *port) loadCertificate() (*tls.Certificate, error) {
 	if err := errors.Join(chainErr, keyErr); err != nil {
 		return nil, err
 	}
-	pair, err := keypair.KeyPair(chain, key)
+	pair, err := strict.KeyPair(chain, key)
 	if err != nil {
 		return nil, fmt.Errorf("%w: put the certificate and its issuer into %s, and its unencrypted key into %s",
 			err, p.config.certificate, p.config.key)

@@ -1,6 +1,6 @@
-// Package keypair reads a TLS certificate, its issuers and its key from PEM text that a person has
+// Package strict reads a TLS certificate, its issuers and its key from PEM text that a person has
 // put together.
-package keypair
+package strict
 
 import (
 	"bytes"
