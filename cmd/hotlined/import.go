@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/imports"
 )
 
 // importResult is the outcome of importing one document.
@@ -129,10 +128,10 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		// DocumentName cannot fail here: the node has already refused anything but a document.
 		r.Document, _ = ceremony.DocumentName(f.Statement.Raw)
 		if r.Outcome == outcomePublished && r.Preview == nil && f.Statement.Header.Kind == hotline.KindDirectory {
-			r.Warning = imports.NotInForce
+			r.Warning = ceremony.NotInForce
 		}
-		if r.Code == hotline.CodeOldNumber && imports.OvertakenByPeer(list, f, hotline.Party(cfg.Party), known) {
-			r.Outcome, r.Code, r.Why = imports.OutcomeSuperseded, "", ""
+		if r.Code == hotline.CodeOldNumber && ceremony.OvertakenByPeer(list, f, hotline.Party(cfg.Party), known) {
+			r.Outcome, r.Code, r.Why = ceremony.OutcomeSuperseded, "", ""
 		}
 		if !dryRun && (r.Outcome == outcomePublished || r.Outcome == outcomeKnown) {
 			accepted = append(accepted, f)
@@ -157,8 +156,8 @@ func resultOf(results []importResult, f ceremony.Gathered) *importResult {
 func excuseSuperseded(list []ceremony.Gathered, results []importResult) {
 	isKnown := func(f ceremony.Gathered) bool { return resultOf(results, f).Outcome == outcomeKnown }
 	for _, f := range list {
-		if r := resultOf(results, f); r.Code == hotline.CodeOldNumber && imports.Superseded(list, f, isKnown) {
-			r.Outcome, r.Code, r.Why = imports.OutcomeSuperseded, "", ""
+		if r := resultOf(results, f); r.Code == hotline.CodeOldNumber && ceremony.Superseded(list, f, isKnown) {
+			r.Outcome, r.Code, r.Why = ceremony.OutcomeSuperseded, "", ""
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/ops/party/terms"
 )
 
 // receivedDraftFile holds a draft that people may read, but have not yet compared. Setup never
@@ -193,7 +192,7 @@ type asideTeller interface{ TellAside(text string) }
 // showTerms sums up the draft that the root key is about to sign.
 func (x *exchange) showTerms() {
 	var text string
-	for _, line := range terms.SummaryOfTerms(codebook.Open(codebook.English), &x.draft.Convention) {
+	for _, line := range ceremony.SummaryOfTerms(codebook.Open(codebook.English), &x.draft.Convention) {
 		text += "\n    " + hotline.Printable(line)
 	}
 	if p, ok := x.People.(asideTeller); ok && !x.asksBriefly() {

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/ops/party/terms"
 )
 
 // Promise: whichever value a drafter changes, the summary has the article with the new value.
@@ -22,13 +21,13 @@ func TestSummaryShowsEveryChangedValue(t *testing.T) {
 	}
 	usual := must(p.Version(nil))
 	articles := ceremony.Articles(book, &usual)
-	if text := strings.Join(terms.SummaryOfTerms(book, &usual), "\n"); strings.Contains(text, "Article") {
+	if text := strings.Join(ceremony.SummaryOfTerms(book, &usual), "\n"); strings.Contains(text, "Article") {
 		t.Errorf("the usual draft differs from itself:\n%s", text)
 	}
 	check := func(name string, edit func(*hotline.Convention)) {
 		c := must(p.Version(nil))
 		edit(&c)
-		text, edited := strings.Join(terms.SummaryOfTerms(book, &c), "\n"), ceremony.Articles(book, &c)
+		text, edited := strings.Join(ceremony.SummaryOfTerms(book, &c), "\n"), ceremony.Articles(book, &c)
 		if slices.Equal(edited, articles) {
 			t.Errorf("no article shows %s", name)
 		}

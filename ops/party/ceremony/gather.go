@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/party/docfs"
 )
 
 // Gathered is one unverified document found by GatherDocuments.
@@ -38,7 +37,7 @@ func GatherDocuments(name string) ([]Gathered, error) {
 		return nil, err
 	}
 	defer f.Close()
-	archive, err := docfs.OpenZIP(name, f, info.Size())
+	archive, err := OpenZIP(name, f, info.Size())
 	if err != nil {
 		return nil, err
 	}
@@ -50,8 +49,8 @@ func gatherDocumentsFS(root string, in fs.FS) (found []Gathered, err error) {
 	err = fs.WalkDir(in, ".", func(name string, e fs.DirEntry, err error) error {
 		place := filepath.Join(root, name)
 		switch seen++; {
-		case seen > docfs.MaxCarriedFiles:
-			return docfs.TooManyFiles(root)
+		case seen > MaxCarriedFiles:
+			return TooManyFiles(root)
 		case err != nil && name == ".":
 			return err
 		case err != nil:
@@ -78,7 +77,7 @@ func gatherDocumentsFS(root string, in fs.FS) (found []Gathered, err error) {
 
 // readDocumentFS reads a document of a directory or an archive.
 func readDocumentFS(in fs.FS, name string) (*hotline.Statement, error) {
-	raw, err := docfs.ReadFileIn(in, name, hotline.MaxDocument)
+	raw, err := ReadFileIn(in, name, hotline.MaxDocument)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/party/docfs"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const unpackHint = "unpack it, and name your own folder"
@@ -20,7 +20,7 @@ func unpack(path string, size int64, dir string) error {
 		return err
 	}
 	defer file.Close()
-	archive, err := docfs.OpenWholeZIP("it", file, size)
+	archive, err := ceremony.OpenWholeZIP("it", file, size)
 	if refusal, ok := errors.AsType[*hotline.Refusal](err); ok && refusal.Code == hotline.CodeMalformed {
 		return fault.Refuse(fault.CodeFile, unpackHint, "%s", refusal.Text)
 	} else if err != nil {

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/ops/party/terms"
 )
 
 // findEarlierVersions returns documents with the predecessor of c, from before or from near one of
@@ -51,7 +50,7 @@ func writeChanges(w io.Writer, b *codebook.Book, a *ceremony.Amendment) {
 // writeTerms prints what a version agrees: its summary, its changes if a is not nil, and its
 // articles if all is set or the changes are not known.
 func writeTerms(w io.Writer, b *codebook.Book, c *hotline.Convention, a *ceremony.Amendment, all bool) {
-	fmt.Fprintf(w, "%s\n\n", strings.Join(terms.SummaryOfTerms(b, c), "\n"))
+	fmt.Fprintf(w, "%s\n\n", strings.Join(ceremony.SummaryOfTerms(b, c), "\n"))
 	switch {
 	case a != nil:
 		writeChanges(w, b, a)

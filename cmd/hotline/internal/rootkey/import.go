@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/ops/party/imports"
 )
 
 func newImportCmd(a *cli.App) *cobra.Command {
@@ -93,8 +92,8 @@ func publishDocuments(ctx context.Context, s *cli.Session, list []ceremony.Gathe
 		if err == nil {
 			err = publishDocument(ctx, s, req, f.Statement, isKnown(f), &r)
 			if hotline.CodeOf(err) == hotline.CodeOldNumber &&
-				(imports.Superseded(list, f, isKnown) || imports.OvertakenByPeer(list, f, s.Party(), s.Documents)) {
-				r.Outcome, err = imports.OutcomeSuperseded, nil
+				(ceremony.Superseded(list, f, isKnown) || ceremony.OvertakenByPeer(list, f, s.Party(), s.Documents)) {
+				r.Outcome, err = ceremony.OutcomeSuperseded, nil
 			} else if err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)
 			}
@@ -128,7 +127,7 @@ func publishDocument(ctx context.Context, s *cli.Session, req desk.PublishReques
 	req.Document = raw
 	if r.preview, err = s.Import(ctx, req); err == nil && st.Header.Kind == hotline.KindDirectory &&
 		st.Header.From == s.Party() && st.Header.Directory < s.Directory().Number { // only an older node takes it
-		r.Warning = imports.NotInForce
+		r.Warning = ceremony.NotInForce
 	}
 	if r.preview != nil && r.preview.Warning != "" { // move it to where the JSON output has it too
 		r.Warning = r.preview.Warning

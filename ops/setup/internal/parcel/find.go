@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/ops/party/docfs"
 )
 
 // Limits of one Search.
@@ -107,7 +106,7 @@ func (s *Search) All(name string) error {
 	}
 	dir, file := filepath.Dir(name), filepath.Base(name)
 	in := place{FS: os.DirFS(dir), name: dir}
-	data, err := s.readFile(in, file, docfs.MaxUnpacked)
+	data, err := s.readFile(in, file, ceremony.MaxUnpacked)
 	if err != nil {
 		return fmt.Errorf("%s: %w", in.pathOf(file), err)
 	}
@@ -169,11 +168,11 @@ func (s *Search) walkArchive(in place, name string) error {
 	if in.nesting == maxNesting {
 		return hotline.Refuse(hotline.CodeTooLarge, "%s is packed more than twice: unpack it first", shown)
 	}
-	data, err := s.readFile(in, name, docfs.MaxUnpacked)
+	data, err := s.readFile(in, name, ceremony.MaxUnpacked)
 	if err != nil {
 		return fmt.Errorf("%s: %w: name only the files of the other parties", shown, err)
 	}
-	archive, err := docfs.OpenWholeZIP(shown, bytes.NewReader(data), int64(len(data)))
+	archive, err := ceremony.OpenWholeZIP(shown, bytes.NewReader(data), int64(len(data)))
 	if err == nil {
 		err = checkPaths(shown, archive)
 	}
@@ -205,8 +204,8 @@ func (s *Search) list(in place, dir string) (names []string, err error) {
 		return nil, fmt.Errorf("%s: %w", in.pathOf(dir), errors.Unwrap(err))
 	}
 	s.entries += len(entries)
-	if s.entries > docfs.MaxCarriedFiles {
-		return nil, docfs.TooManyFiles(in.pathOf("."))
+	if s.entries > ceremony.MaxCarriedFiles {
+		return nil, ceremony.TooManyFiles(in.pathOf("."))
 	}
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name(), ".") {
@@ -272,7 +271,7 @@ func (s *Search) readFile(in place, name string, limit int) ([]byte, error) {
 		return nil, hotline.Refuse(hotline.CodeTooLarge, "setup reads at most %d MiB at a time, and %d MiB of drafts",
 			maxRead>>20, maxDrafts>>20)
 	}
-	data, err := docfs.ReadFileIn(in.FS, name, limit)
+	data, err := ceremony.ReadFileIn(in.FS, name, limit)
 	s.bytes += len(data)
 	if strings.EqualFold(path.Ext(name), ".toml") {
 		s.draftBytes += len(data)

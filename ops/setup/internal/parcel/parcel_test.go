@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/party/docfs"
+	"example.org/hotline/ops/party/ceremony"
 )
 
 const sender = `{"party": "XB", "suite": 1}`
@@ -90,7 +90,7 @@ func TestSearchEndsAtItsLimits(t *testing.T) {
 	for over := range 2 {
 		room := len(clutter) - over // in files, and in bytes
 		for limit, s := range map[string]*Search{
-			"files":  {entries: docfs.MaxCarriedFiles - room},
+			"files":  {entries: ceremony.MaxCarriedFiles - room},
 			"bytes":  {bytes: maxRead - room},
 			"drafts": {draftBytes: maxDrafts - room},
 		} {

@@ -1,6 +1,6 @@
-// Package docfs opens the folders and ZIP archives in which people carry documents, within limits.
+// Package ceremony opens the folders and ZIP archives in which people carry documents, within limits.
 // It writes nothing to the disk.
-package docfs
+package ceremony
 
 import (
 	"archive/zip"

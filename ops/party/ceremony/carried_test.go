@@ -1,4 +1,4 @@
-package docfs
+package ceremony
 
 import (
 	"archive/zip"

@@ -1,7 +1,7 @@
-// Package terms sums up a convention for the people who are about to sign it. The articles are too
+// Package ceremony sums up a convention for the people who are about to sign it. The articles are too
 // many to read at a ceremony, so it gives the powers that a state hands over, and whatever the
 // drafter has changed.
-package terms
+package ceremony
 
 import (
 	"fmt"
@@ -10,7 +10,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/party/ceremony"
 )
 
 // SummaryOfTerms returns the lines to read before a root key signs c: five facts, and then each article
@@ -64,19 +63,19 @@ func list(b *codebook.Book, parties []hotline.Party) string { return b.List(hotl
 // differences compares c with the draft that setup would write for the same parties. It compares
 // the articles, because they show every signed value.
 func differences(b *codebook.Book, c *hotline.Convention) []string {
-	p := ceremony.Proposal{Name: c.Name, Profile: c.Terms.Profile, Suite: c.Suite}
+	p := Proposal{Name: c.Name, Profile: c.Terms.Profile, Suite: c.Suite}
 	for _, m := range c.Parties {
-		p.Parties = append(p.Parties, ceremony.PartyRoot{Party: m.Party, Root: m.Root})
+		p.Parties = append(p.Parties, PartyRoot{Party: m.Party, Root: m.Root})
 	}
-	articles := ceremony.Articles(b, c)
+	articles := Articles(b, c)
 	// The first article has the name, the suite and the profile, for which no value is the usual
 	// one.
 	lines := []string{articles[0].Text}
 	heading := b.Text("convention.all-articles")
-	var usual []ceremony.Article
+	var usual []Article
 	if draft, err := p.Version(nil); err == nil { // else the profile is unknown
 		heading = b.Text("convention.differs")
-		usual = ceremony.Articles(b, &draft)
+		usual = Articles(b, &draft)
 	}
 	var changed []string
 	for _, x := range articles[1:] {
@@ -85,7 +84,7 @@ func differences(b *codebook.Book, c *hotline.Convention) []string {
 		}
 	}
 	for _, x := range usual {
-		if !slices.ContainsFunc(articles, func(y ceremony.Article) bool { return y.Number == x.Number }) {
+		if !slices.ContainsFunc(articles, func(y Article) bool { return y.Number == x.Number }) {
 			changed = append(changed, "  "+b.Text("convention.removed", "number", x.Number, "text", x.Text))
 		}
 	}
