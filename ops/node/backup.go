@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/datadir"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -215,7 +214,7 @@ func (j *BackupJob) testRestore(dir, data string) (*BackupInfo, error) {
 // copyUnloggedState copies, between a data directory and a backup, what the nodes of a group share
 // outside their log.
 func copyUnloggedState(fromDir, toDir string) error {
-	for _, name := range []string{datadir.AddressesFile, board.SharedFile, pager.IncidentsFile} {
+	for _, name := range []string{config.AddressesFile, board.SharedFile, pager.IncidentsFile} {
 		raw, err := os.ReadFile(filepath.Join(fromDir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue

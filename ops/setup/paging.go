@@ -19,7 +19,6 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/request"
 )
 
 // pagingFile holds the answers on how people are woken, as the tables of a node's configuration.
@@ -198,7 +197,7 @@ func parsePagingServiceNames(answer string) (channels []string, withHeartbeat bo
 			channels = append(channels, name)
 		}
 	}
-	if withHeartbeat && !slices.ContainsFunc(channels, func(name string) bool { return !request.IsChatPreset(name) }) {
+	if withHeartbeat && !slices.ContainsFunc(channels, func(name string) bool { return !config.IsChatPreset(name) }) {
 		return nil, false, errors.New("a heartbeat is sent only while people can be woken: name a service that is no chat too")
 	}
 	return channels, withHeartbeat, nil
@@ -324,7 +323,7 @@ func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, ans
 	var value any = answer
 	switch {
 	case key == "url":
-		if _, err = request.NewPageRequest(channel.Preset, request.PageRequest{URL: answer}); err == nil {
+		if _, err = config.NewPageRequest(channel.Preset, config.PageRequest{URL: answer}); err == nil {
 			// Validate the URL as that of an alertmanager channel: all kinds have the same URL
 			// rules, and that kind needs no other setting.
 			err = p.validate(table{"page": []table{{"name": channel.Name, "kind": "alertmanager", "url": answer}}})
@@ -474,7 +473,7 @@ func addressFormatHint(service string) string {
 	if service == "phone" {
 		return "a number as the exchange dials it, like 4711"
 	}
-	if t, err := request.NewPageRequest(service, request.PageRequest{}); err == nil {
+	if t, err := config.NewPageRequest(service, config.PageRequest{}); err == nil {
 		return t.Address.Like
 	}
 	return "like duty@example.org"

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/request"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -126,7 +125,7 @@ func TestSetupRecordsWhereEnvelopesGo(t *testing.T) {
 
 // Promise: setup can configure each service that has a preset.
 func TestSetupConfiguresPagesOfEveryPreset(t *testing.T) {
-	for _, preset := range request.Presets() {
+	for _, preset := range config.Presets() {
 		if services[preset] == nil {
 			t.Errorf("add the questions for %s to services", preset)
 		}

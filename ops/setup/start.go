@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/datadir"
 	"example.org/hotline/ops/party/instrument"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -215,7 +214,7 @@ func (n *Node) sendTestPagesOnceJoined(ctx context.Context, cfg *config.Config, 
 	patience, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
 	for {
-		if there, _ := exists(filepath.Join(cfg.Data, datadir.AddressesFile)); there {
+		if there, _ := exists(filepath.Join(cfg.Data, config.AddressesFile)); there {
 			n.sendTestPages(ctx, cfg, dir)
 			return
 		}

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/request"
 )
 
 // scriptedConn is a server that says fixed bytes, whatever it hears, and then hangs up.
@@ -86,7 +85,7 @@ func (s scriptedService) RoundTrip(r *http.Request) (*http.Response, error) {
 // counts as taken only after a status of 2xx, and no error repeats the secret.
 func FuzzServiceAnswers(f *testing.F) {
 	const secret = "correct-horse"
-	presets := request.Presets()
+	presets := config.Presets()
 	for i := range presets {
 		for _, body := range []string{"ok", "0: Accepted for delivery", `{"status":1,"request":"r"}`,
 			`{"status":"success","topic":"duty","event_id":"$1","requestId":"r","dedup_key":"k"}`} {

@@ -15,14 +15,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/request"
 )
 
 // httpChannel sends a page as a sentence, in one request for each address. A page is delivered if
 // every answer is 2xx, begins as the template expects, and holds its confirmation, if any.
 type httpChannel struct {
-	template *request.PageRequest
-	over     *request.PageRequest // ends a page at a service that keeps it open; nil if there is none
+	template *config.PageRequest
+	over     *config.PageRequest // ends a page at a service that keeps it open; nil if there is none
 	client   *http.Client
 	shared   []string // addresses for officers who have none of their own
 
@@ -34,8 +33,8 @@ type httpChannel struct {
 }
 
 func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
-	t, err := request.NewPageRequest(c.Preset,
-		request.PageRequest{Method: c.Method, URL: c.URL, Headers: c.Headers, Body: c.Body, Expect: c.Expect})
+	t, err := config.NewPageRequest(c.Preset,
+		config.PageRequest{Method: c.Method, URL: c.URL, Headers: c.Headers, Body: c.Body, Expect: c.Expect})
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +67,7 @@ func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
 		}
 	}
 	if c.OverMethod+c.OverURL+c.OverBody != "" {
-		h.over, err = t.Over(request.PageRequest{Method: c.OverMethod, URL: c.OverURL, Body: c.OverBody})
+		h.over, err = t.Over(config.PageRequest{Method: c.OverMethod, URL: c.OverURL, Body: c.OverBody})
 	}
 	return h, err
 }
@@ -145,7 +144,7 @@ func (h *httpChannel) openAndEnd(ctx context.Context, n *Notice) error {
 	return nil
 }
 
-func (h *httpChannel) sendToAll(ctx context.Context, t *request.PageRequest, n *Notice) (err error) {
+func (h *httpChannel) sendToAll(ctx context.Context, t *config.PageRequest, n *Notice) (err error) {
 	someHaveIt := false
 	for _, r := range n.recipients {
 		addresses := h.shared
@@ -166,7 +165,7 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.PageRequest, n *
 }
 
 // sendWithinLimits sends one request, unless the service would take that as abuse.
-func (h *httpChannel) sendWithinLimits(ctx context.Context, t *request.PageRequest, n *Notice, to recipient) error {
+func (h *httpChannel) sendWithinLimits(ctx context.Context, t *config.PageRequest, n *Notice, to recipient) error {
 	if h.requests != nil {
 		select {
 		case h.requests <- struct{}{}:
@@ -181,13 +180,13 @@ func (h *httpChannel) sendWithinLimits(ctx context.Context, t *request.PageReque
 	return h.refusals.unlessRefused(to.address, func() error { return h.sendToRecipient(ctx, t, n, to) })
 }
 
-func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.PageRequest, n *Notice, to recipient) error {
+func (h *httpChannel) sendToRecipient(ctx context.Context, t *config.PageRequest, n *Notice, to recipient) error {
 	// A service that drops duplicates must see the same id for a retry, and another for each
 	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
 	address, mention := t.Address.Split(to.address)
 	text := n.formatSentence(to)
-	r, err := t.Build(ctx, request.PageValues{"address": address, "mention": mention, "text": text, "title": request.PageTitle(text),
+	r, err := t.Build(ctx, config.PageValues{"address": address, "mention": mention, "text": text, "title": config.PageTitle(text),
 		"priority": t.Priority(n.urgencyLevel()), "id": fmt.Sprintf("%x", id[:16]), "key": n.Key,
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {
@@ -238,7 +237,7 @@ var errNoDevice = errors.New("the service has no active device for this address:
 type statusError struct {
 	code    int
 	status  string
-	limited string // see request.PageRequest
+	limited string // see config.PageRequest
 }
 
 func (e statusError) Error() string {

@@ -25,7 +25,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/request"
 )
 
 type seenRequest struct {
@@ -157,7 +156,7 @@ func TestOnlyTheServiceTakesAPage(t *testing.T) {
 			_, _ = io.WriteString(w, answer)
 		}))
 		defer s.Close()
-		for _, preset := range request.Presets() {
+		for _, preset := range config.Presets() {
 			c := config.Page{Kind: "http", Preset: preset, URL: s.URL, Secret: secret}
 			if preset == "kannel" {
 				c.User, c.Password, c.Secret = "u", secret, ""

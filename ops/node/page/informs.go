@@ -2,8 +2,6 @@ package page
 
 import (
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/kinds"
-	"example.org/hotline/ops/party/request"
 )
 
 // Informs reports whether the named channel only informs, as syslog and chats do: a page that it
@@ -14,5 +12,5 @@ func (p *Pager) Informs(channel string) bool {
 }
 
 func onlyInforms(c *config.Page) bool {
-	return kinds.KindInforms(c.Kind) || request.IsChatPreset(c.Preset)
+	return config.KindInforms(c.Kind) || config.IsChatPreset(c.Preset)
 }

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/party/request"
 )
 
 // Officer holds the language and the addresses with which one officer is paged.
@@ -68,7 +67,7 @@ func (p *Page) NormalizeAddress(officerAddress string) (normalized string, err e
 	case "sip":
 		return normalizeSIPAddress(officerAddress)
 	case "webhook", "command":
-		return request.AddressForm{}.Normalize(officerAddress)
+		return AddressForm{}.Normalize(officerAddress)
 	case "http":
 		t, err := p.requestTemplate()
 		if err != nil {

@@ -20,8 +20,6 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/party/kinds"
-	"example.org/hotline/ops/party/request"
 )
 
 // Limits of page channels.
@@ -72,8 +70,8 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	switch {
 	case !pageName().MatchString(p.Name):
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
-	case !slices.Contains(kinds.PageKinds(), p.Kind):
-		return "kind: " + checkOneOf(p.Kind, kinds.PageKinds()...)
+	case !slices.Contains(PageKinds(), p.Kind):
+		return "kind: " + checkOneOf(p.Kind, PageKinds()...)
 	}
 	if text := checkRange(p.AttemptTimeout(), MinPageTimeout, MaxPageTimeout); text != "" {
 		return "timeout: " + text
@@ -90,7 +88,7 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	if (p.User == "") != (p.Password == "") {
 		return "user and password: go together: write both or neither"
 	}
-	keys, tls := kinds.SettingsOfKind(p.Kind)
+	keys, tls := SettingsOfKind(p.Kind)
 	switch {
 	case p.Facility < 0 || p.Facility > MaxFacility:
 		return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
@@ -117,7 +115,7 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 
 // inapplicableSetting returns a key that is set although the channel's kind does not have it.
 func (p *Page) inapplicableSetting() string {
-	keys, _ := kinds.SettingsOfKind(p.Kind)
+	keys, _ := SettingsOfKind(p.Kind)
 	keys = append(keys, "name", "kind", "timeout")
 	for field, value := range reflect.ValueOf(*p).Fields() {
 		// An empty list counts as unset, because programs that generate configurations write one
@@ -143,9 +141,9 @@ func (p *Page) checkRecipientCount(hasOfficerAddresses bool) (errText string) {
 	return ""
 }
 
-func (p *Page) requestTemplate() (*request.PageRequest, error) {
-	return request.NewPageRequest(p.Preset,
-		request.PageRequest{Method: p.Method, URL: p.URL, Headers: p.Headers, Body: p.Body, Expect: p.Expect})
+func (p *Page) requestTemplate() (*PageRequest, error) {
+	return NewPageRequest(p.Preset,
+		PageRequest{Method: p.Method, URL: p.URL, Headers: p.Headers, Body: p.Body, Expect: p.Expect})
 }
 
 func (p *Page) checkHTTP(hasOfficerAddresses bool) (errText string) {
@@ -175,7 +173,7 @@ func (p *Page) checkHTTP(hasOfficerAddresses bool) (errText string) {
 
 // checkOver checks the request that an http channel sends when a page is over.
 func (p *Page) checkOver() (errText string) {
-	over := request.PageRequest{Method: p.OverMethod, URL: p.OverURL, Body: p.OverBody}
+	over := PageRequest{Method: p.OverMethod, URL: p.OverURL, Body: p.OverBody}
 	if over.Method+over.URL+over.Body == "" {
 		return ""
 	}

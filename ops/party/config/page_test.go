@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"example.org/hotline/ops/party/kinds"
 )
 
 // TestExamplePagesWork: without its comment signs, the example file has one valid channel of each
@@ -29,7 +27,7 @@ func TestExamplePagesWork(t *testing.T) {
 			t.Errorf("channel %s shows another timeout than the default", c.Pages[i].Name)
 		}
 	}
-	if got := strings.Join(slices.Compact(shown), " "); got != strings.Join(kinds.PageKinds(), " ") {
+	if got := strings.Join(slices.Compact(shown), " "); got != strings.Join(PageKinds(), " ") {
 		t.Errorf("the example shows channels of kinds %s", got)
 	}
 }

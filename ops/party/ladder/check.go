@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/party/kinds"
+	"example.org/hotline/ops/party/config"
 )
 
 // ChannelTypes lists the types that a ladder file may give a page channel. A node's configuration
 // calls them kinds.
-var ChannelTypes = kinds.PageKinds()
+var ChannelTypes = config.PageKinds()
 
 var (
 	plainName = lazy.Regexp(`^[a-z][a-z0-9-]{1,31}$`)

@@ -31,7 +31,6 @@ import (
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/datadir"
 )
 
 const (
@@ -239,7 +238,7 @@ func (b *AddressBook) Fetch(ctx context.Context) {
 }
 
 func (b *AddressBook) save(s settings) error {
-	return store.Replace(filepath.Join(b.Node.Data, datadir.AddressesFile), s.encode(), true)
+	return store.Replace(filepath.Join(b.Node.Data, config.AddressesFile), s.encode(), true)
 }
 
 // exchangeWith exchanges settings with these nodes, and returns a sentence for each that failed.

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/ops/party/datadir"
 )
 
 // setting is an officer's address on one channel, or their language.
@@ -153,7 +152,7 @@ func (s settings) encode() []byte {
 }
 
 func load(data string) (s settings, err error) {
-	path := filepath.Join(data, datadir.AddressesFile)
+	path := filepath.Join(data, config.AddressesFile)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -178,7 +177,7 @@ func GatherAddresses(data string, from []string) error {
 	if len(all) == 0 {
 		return nil
 	}
-	return store.Replace(filepath.Join(data, datadir.AddressesFile), all.encode(), true)
+	return store.Replace(filepath.Join(data, config.AddressesFile), all.encode(), true)
 }
 
 // SavedAddresses returns the officers as the node of this configuration pages them. The node need not run.

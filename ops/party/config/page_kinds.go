@@ -1,6 +1,6 @@
-// Package kinds is the table of page channel kinds. Package page implements them; the table is
+// Package config is the table of page channel kinds. Package page implements them; the table is
 // separate so that the readers of configurations and ladders need not import the implementations.
-package kinds
+package config
 
 import "slices"
 

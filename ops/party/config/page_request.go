@@ -1,7 +1,7 @@
-// Package request builds the HTTP request of a page from a template. A placeholder such as {text}
+// Package config builds the HTTP request of a page from a template. A placeholder such as {text}
 // is replaced by its value, which is escaped for the place where it appears, so no value can change
 // the structure of the URL, a header or the body.
-package request
+package config
 
 import (
 	"cmp"
