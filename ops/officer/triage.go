@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/sensor/hitrules"
+	"example.org/hotline/ops/sensor"
 )
 
 // FilterHits returns the hits that match every word of a query. A word is an address or a network
@@ -63,5 +63,5 @@ func GroupHits(hits []hotline.Hit) [][]hotline.Hit {
 	sorted := slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
 		return cmp.Or(rank(&a)-rank(&b), cmp.Compare(b.Last, a.Last))
 	})
-	return seq.Group(sorted, func(h hotline.Hit) groupKey { return groupKey{h.Direction, hitrules.RulesOfHit(&h)} })
+	return seq.Group(sorted, func(h hotline.Hit) groupKey { return groupKey{h.Direction, sensor.RulesOfHit(&h)} })
 }

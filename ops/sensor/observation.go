@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/sensor/hitrules"
 )
 
 // noteFlags is a bit set of caveats about a hit. Each becomes one note for the operator.
@@ -83,7 +82,7 @@ var noteTexts = []struct {
 	{noteUndated, "the report gives no time at all: this is the day on which it was read"},
 	{noteShifted, "the exporter's times were wrong by 2^32 ms: they are corrected by the times of the collector"},
 	{noteBlocked, "the sensor reports that it blocked at least one of these packets"},
-	{noteSignatures, hitrules.UnlistedRules},
+	{noteSignatures, UnlistedRules},
 	{noteInexact, "totals are lower bounds: more addresses or ports took part"},
 }
 

@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
-	"example.org/hotline/ops/sensor/hitrules"
 )
 
 // Formatter turns models into phrases in the reader's language. It knows nothing of widths or
@@ -101,7 +100,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 		port += " [" + p.Isolate(h.Reporter) + "]"
 	}
 	text += " " + p.Isolate(formatFirstPlusCount(h.From, h.FromTotal)+to) + port +
-		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, hitrules.RulesOfHit(h)))
+		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, sensor.RulesOfHit(h)))
 	return strings.Join(append([]string{text}, p.hitSharingRestrictions(h)...), "; ")
 }
 

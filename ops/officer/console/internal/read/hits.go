@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/sensor/hitrules"
+	"example.org/hotline/ops/sensor"
 )
 
 var hitsTemplate = web.NewTemplate[*hitsPage]("hits")
@@ -110,7 +110,7 @@ func hitsView(r *web.Request) (*web.Response, error) {
 		d.News = r.Translate("hits-dismissed", "count", strconv.FormatUint(n, 10))
 	}
 	hits = slices.DeleteFunc(officer.FilterHits(hits, f.Words), func(h hotline.Hit) bool {
-		return f.Rule != "" && hitrules.RulesOfHit(&h) != f.Rule
+		return f.Rule != "" && sensor.RulesOfHit(&h) != f.Rule
 	})
 	d.addTabs(r, hits)
 	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
@@ -152,7 +152,7 @@ func (d *hitsPage) addHitGroups(r *web.Request, i *session.Session, hits []hotli
 	adopted := i.Log().AdoptedHits(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
-		g := hitGroup{Rule: hitrules.RulesOfHit(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
+		g := hitGroup{Rule: sensor.RulesOfHit(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
 			Direction: r.TranslateFormText("hits-" + tabForHit(first)), Selectable: d.MayDismiss, FirstKey: first.Key}
 		if tabForHit(first) == "other" {
 			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))

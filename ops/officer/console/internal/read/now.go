@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
-	"example.org/hotline/ops/sensor/hitrules"
+	"example.org/hotline/ops/sensor"
 )
 
 var nowTemplate = web.NewTemplate[*nowPage]("now")
@@ -268,7 +268,7 @@ func (n *nowPage) addGroup(r *web.Request, i *session.Session, p *session.Cached
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
 func newTriageHit(r *web.Request, i *session.Session, h *hotline.Hit, asked *history.Draft) triageHit {
-	w := triageHit{Instrument: i.Name, Hit: h, Rules: hitrules.RulesOfHit(h), At: hotline.Time(h.Last), Ends: cmp.Or(h.From...)}
+	w := triageHit{Instrument: i.Name, Hit: h, Rules: sensor.RulesOfHit(h), At: hotline.Time(h.Last), Ends: cmp.Or(h.From...)}
 	if len(h.To) > 0 {
 		w.Ends += " → " + h.To[0]
 	}

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/sensor/hitrules"
+	"example.org/hotline/ops/sensor"
 )
 
 // HitRow is a hit as cells of text, with the steps that this officer may take.
@@ -24,7 +24,7 @@ type HitRow struct {
 }
 
 // RuleText names the rules that the hit has matched.
-func (x *HitRow) RuleText() string { return hitrules.RulesOfHit(x.Hit) }
+func (x *HitRow) RuleText() string { return sensor.RulesOfHit(x.Hit) }
 
 // HitStep is a button beside a hit.
 type HitStep struct {

@@ -1,5 +1,5 @@
-// Package hitrules names the rules of a sensor's hit, alike in every list of hits.
-package hitrules
+// Package sensor names the rules of a sensor's hit, alike in every list of hits.
+package sensor
 
 import (
 	"slices"
