@@ -11,7 +11,6 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/drill"
-	"example.org/hotline/cmd/hotline/internal/player"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer"
@@ -71,7 +70,7 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 			if local, err := officer.Local(a.Home, a.Clock); err == nil { // anybody may check a script
-				for _, p := range player.Unfit(local.Convention(), s) {
+				for _, p := range drill.Unfit(local.Convention(), s) {
 					a.PrintWarning(fault.Refuse(hotline.CodeNoPart, "leave it out of the script",
 						"%s (%s) has no part in alerts, so this exercise cannot be announced", p,
 						local.Convention().Member(p).Type()))
@@ -152,7 +151,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 				return fault.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			return SignAndSend(ctx, s, player.Announcement(s.Convention(), x, begins, urgency))
+			return SignAndSend(ctx, s, drill.Announcement(s.Convention(), x, begins, urgency))
 		})(cmd, args)
 	}
 	return cmd
@@ -176,7 +175,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
-			d := player.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
+			d := drill.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
 				d.Confirm = func(ctx context.Context, step *drill.Step, act *officer.Act) (officer.Consent, error) {
 					p := s.NewPrinter(s.Err)
@@ -189,7 +188,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 						step.ID, step.Do, x.Name, s.Self.Name))
 				}
 			}
-			v, err := player.Play(ctx, d, x)
+			v, err := drill.Play(ctx, d, x)
 			if err != nil {
 				return err
 			}
@@ -231,8 +230,8 @@ func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
 			if st.Header.Status != hotline.Exercise {
 				return unusableScriptError("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
 			}
-			v, err := player.EvaluateLog(ctx, s.Session, x, in)
-			if errors.Is(err, player.ErrOtherScript) {
+			v, err := drill.EvaluateLog(ctx, s.Session, x, in)
+			if errors.Is(err, drill.ErrOtherScript) {
 				return unusableScriptError("give the file that was announced",
 					"no statement of case %s carries the mark of this script, %s", in, x.Short())
 			}

@@ -1,4 +1,4 @@
-package player
+package drill
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
@@ -15,13 +14,13 @@ import (
 	"example.org/hotline/testnet/desktest"
 )
 
-func exampleDrill(t *testing.T) *drill.Script {
+func exampleDrill(t *testing.T) *Script {
 	t.Helper()
-	text, err := chain.ReadFile("../../../../ops/deploy/drill.example.toml", drill.MaxFile)
+	text, err := chain.ReadFile("../../../../ops/deploy/drill.example.toml", MaxFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, err := drill.Read(text)
+	x, err := Read(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,8 +94,8 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		first := &x.Steps[0]
 		detection := hotline.ID{1}
 		p.in = &hotline.CaseID{Party: "XA", ID: detection}
-		p.known = drill.Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()),
-			Now: s.Time(), Statements: []drill.Statement{
+		p.known = Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()),
+			Now: s.Time(), Statements: []Statement{
 				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
 		_, over, err := p.playNextStep(t.Context())
 		if f := (*fault.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||

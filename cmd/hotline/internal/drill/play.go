@@ -1,6 +1,6 @@
-// Package player plays one officer's steps of a scripted exercise, and collects its statements from
+// Package drill plays one officer's steps of a scripted exercise, and collects its statements from
 // the log. Package drill reads the script and judges the result.
-package player
+package drill
 
 import (
 	"context"
@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
@@ -27,7 +26,7 @@ type Desk struct {
 	Session  *officer.Session
 	Progress func(line string)
 	// Confirm asks the officer before a step is signed. If it is nil, nobody is asked.
-	Confirm func(context.Context, *drill.Step, *officer.Act) (officer.Consent, error)
+	Confirm func(context.Context, *Step, *officer.Act) (officer.Consent, error)
 }
 
 // player performs our party's steps of a scripted exercise.
@@ -35,7 +34,7 @@ type player struct {
 	record
 	announcement *announcement
 	progress     func(line string)
-	confirm      func(context.Context, *drill.Step, *officer.Act) (officer.Consent, error)
+	confirm      func(context.Context, *Step, *officer.Act) (officer.Consent, error)
 	announced    map[string]bool // steps of other officers that were already announced
 	played       map[string]bool // steps already submitted, which the log may not show yet
 
@@ -43,7 +42,7 @@ type player struct {
 	consent func(context.Context) error
 }
 
-func newPlayer(d Desk, x *drill.Script, n *announcement) *player {
+func newPlayer(d Desk, x *Script, n *announcement) *player {
 	return &player{record: record{Session: d.Session, script: x, since: n.index}, announcement: n,
 		progress: d.Progress, confirm: d.Confirm,
 		announced: map[string]bool{}, played: map[string]bool{},
@@ -55,7 +54,7 @@ func newPlayer(d Desk, x *drill.Script, n *announcement) *player {
 
 // Play performs our steps until all are done and every expectation is decided, or until the
 // exercise's window closes. It refuses to begin, or to go on, without the consent of all parties.
-func Play(ctx context.Context, d Desk, x *drill.Script) (*drill.Evaluation, error) {
+func Play(ctx context.Context, d Desk, x *Script) (*Evaluation, error) {
 	n, err := findAnnouncement(ctx, d.Session, x)
 	if err != nil {
 		return nil, err
@@ -147,16 +146,16 @@ func (p *player) playNextStep(ctx context.Context) (wait time.Duration, over boo
 }
 
 // maySign reports whether this officer may sign a step. If not, it says so, once per step.
-func (p *player) maySign(x *drill.Step) bool {
+func (p *player) maySign(x *Step) bool {
 	kind := x.Do.Kind()
 	if kind != 0 && p.Self.Has(kind.Rules().Authors[0]...) {
 		return true
 	}
-	if p.announced[x.ID] || x.Do == drill.Silence && p.in == nil {
+	if p.announced[x.ID] || x.Do == Silence && p.in == nil {
 		return false
 	}
 	p.announced[x.ID] = true
-	if x.Do == drill.Silence {
+	if x.Do == Silence {
 		p.logf("%s: nobody of %s is to acknowledge %s; your ladder is to climb", x.ID, x.Party, x.Of)
 		return false
 	}
@@ -169,8 +168,8 @@ func (p *player) logf(format string, args ...any) { p.progress(fmt.Sprintf(forma
 
 // dueTime returns when a step is due, and whether that is known yet: the exercise must have begun
 // here, and the statement that the step refers to must have arrived.
-func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
-	if x.Do == drill.Detect {
+func (p *player) dueTime(x *Step, now hotline.Time) (at hotline.Time, ready bool) {
+	if x.Do == Detect {
 		return now, true
 	}
 	if p.known.T0 == 0 || p.known.Find(p.script, p.script.Step(x.Of)) == nil {
@@ -180,8 +179,8 @@ func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, read
 }
 
 // submitStep signs and submits the statement of a step.
-func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
-	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.announcement.until {
+func (p *player) submitStep(ctx context.Context, x *Step) error {
+	if x.Do == Detect && p.Time()+hotline.Time(p.script.Last()) >= p.announcement.until {
 		return fault.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
 			"the window ends at %s, before the last step", prose.Clock(p.announcement.until))
 	}
@@ -208,7 +207,7 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	return nil
 }
 
-func (p *player) askOfficer(ctx context.Context, x *drill.Step) (officer.Consent, error) {
+func (p *player) askOfficer(ctx context.Context, x *Step) (officer.Consent, error) {
 	if p.confirm == nil {
 		return officer.Consent{}, nil
 	}
@@ -221,7 +220,7 @@ func (p *player) askOfficer(ctx context.Context, x *drill.Step) (officer.Consent
 
 // buildStepMessage builds the message for one step of an exercise. Its text carries a marker that
 // identifies the script and the step.
-func (p *player) buildStepMessage(x *drill.Step) *compose.Message {
+func (p *player) buildStepMessage(x *Step) *compose.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)
 	m := &compose.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,
@@ -229,31 +228,31 @@ func (p *player) buildStepMessage(x *drill.Step) *compose.Message {
 	if of := s.Step(x.Of); of != nil {
 		st := p.known.Find(s, of)
 		m.Re = &st.ID
-		if x.Do == drill.Acknowledge {
+		if x.Do == Acknowledge {
 			m.Precedence = st.Precedence
 		}
 	}
 	switch x.Do {
-	case drill.Detect:
+	case Detect:
 		m.Detected, m.Body = p.Time(), &hotline.Detection{Text: words}
-	case drill.Assess:
+	case Assess:
 		m.Assessed, m.Verdict, m.Notify = p.Time(), hotline.Notifiable, s.With
 		m.Answers = slices.Repeat([]bool{true}, len(p.Convention().Questions))
 		m.Body = &hotline.Assessment{Facts: s.Facts, Note: words}
-	case drill.Alert:
+	case Alert:
 		m.Detected, m.Assessed = p.known.T0, p.known.Assessed
 		m.Body = &hotline.Alert{Facts: s.Facts, Language: s.Language, Text: words}
-	case drill.Supplement:
+	case Supplement:
 		m.Body = &hotline.Supplement{Facts: s.Facts, Language: s.Language, Text: words}
-	case drill.Progress:
+	case Progress:
 		m.Body = &hotline.Progress{State: s.Facts.State, Language: s.Language, Text: words}
-	case drill.Final:
+	case Final:
 		m.Body = &hotline.Final{Facts: s.Facts, Language: s.Language, Text: words}
-	case drill.Inquiry:
+	case Inquiry:
 		m.Body = &hotline.Inquiry{Questions: []string{words}, Language: s.Language}
-	case drill.Reply:
+	case Reply:
 		m.Disposition, m.Body = hotline.Conclusive, &hotline.Words{Language: s.Language, Text: words}
-	case drill.Text, drill.Acknowledge:
+	case Text, Acknowledge:
 		m.Body = &hotline.Note{Language: s.Language, Text: words}
 	}
 	return m

@@ -1,4 +1,4 @@
-package player
+package drill
 
 import (
 	"context"
@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
@@ -17,12 +16,12 @@ import (
 var ErrOtherScript = errors.New("the case is not of this script")
 
 // EvaluateLog judges the case of an exercise by our own log. If x is nil, the terms alone judge it.
-func EvaluateLog(ctx context.Context, s *officer.Session, x *drill.Script, in *hotline.CaseID) (*drill.Evaluation, error) {
+func EvaluateLog(ctx context.Context, s *officer.Session, x *Script, in *hotline.CaseID) (*Evaluation, error) {
 	o := &record{Session: s, script: x, in: in}
 	if err := o.readNewStatements(ctx); err != nil {
 		return nil, err
 	}
-	if x != nil && !slices.ContainsFunc(o.known.Statements, func(st drill.Statement) bool { return st.Script == x.Short() }) {
+	if x != nil && !slices.ContainsFunc(o.known.Statements, func(st Statement) bool { return st.Script == x.Short() }) {
 		return nil, ErrOtherScript
 	}
 	return o.evaluate(), nil
@@ -31,13 +30,13 @@ func EvaluateLog(ctx context.Context, s *officer.Session, x *drill.Script, in *h
 // record collects the statements of one exercise from our log.
 type record struct {
 	*officer.Session
-	script *drill.Script // nil if the exercise is identified by its case alone
+	script *Script // nil if the exercise is identified by its case alone
 	// nil until the exercise's first statement is found by the script's marker in its text
 	in    *hotline.CaseID
 	since uint64 // log index before which the exercise has no entries
 
 	walked  uint64 // index of the newest entry read so far
-	known   drill.Record
+	known   Record
 	indexOf map[hotline.ID]int // index of each statement in known.Statements
 }
 
@@ -106,7 +105,7 @@ func (o *record) findCase(ctx context.Context, fresh []desk.InboxItem) error {
 		if err != nil {
 			return err
 		}
-		if script, _, ok := drill.ReadMark(history.TextOf(body)); ok && script == o.script.Short() {
+		if script, _, ok := ReadMark(history.TextOf(body)); ok && script == o.script.Short() {
 			o.in = st.InCase()
 			return nil
 		}
@@ -125,10 +124,10 @@ func (o *record) addStatement(ctx context.Context, id hotline.ID) error {
 	if h.Status != hotline.Exercise {
 		return fmt.Errorf("%w: %s statement %s in a case of an exercise", desk.ErrAnswer, h.Status, st.ID.Short())
 	}
-	x := drill.Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Re: h.Re, Precedence: h.Precedence,
+	x := Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Re: h.Re, Precedence: h.Precedence,
 		Interim: h.Disposition == hotline.Interim,
 		At:      v.Item.Time, Received: map[hotline.Party]hotline.Time{}}
-	x.Script, x.Step, _ = drill.ReadMark(history.TextOf(body))
+	x.Script, x.Step, _ = ReadMark(history.TextOf(body))
 	if v.Item.Direction == desk.Received {
 		x.Received[o.Party()] = v.Item.Time
 		if v.Tender != nil {
@@ -169,6 +168,6 @@ func (o *record) recordDetectionAndAssessment(h *hotline.Header, it *desk.InboxI
 	}
 }
 
-func (o *record) evaluate() *drill.Evaluation {
-	return drill.Evaluate(o.script, &o.known, &o.Documents.ConventionAt(o.known.Now).Terms)
+func (o *record) evaluate() *Evaluation {
+	return Evaluate(o.script, &o.known, &o.Documents.ConventionAt(o.known.Now).Terms)
 }

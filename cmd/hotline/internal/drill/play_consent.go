@@ -1,10 +1,9 @@
-package player
+package drill
 
 import (
 	"context"
 	"slices"
 
-	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
@@ -22,7 +21,7 @@ var exerciseActivity = uint8(slices.Index(hotline.Activities, "exercise") + 1)
 
 // statusOfAnnouncement is ACTUAL, because it is true that the exercise is coming. But a secretariat
 // exchanges nothing ACTUAL, so an exercise with one is announced by an EXERCISE.
-func statusOfAnnouncement(c *hotline.SignedConvention, x *drill.Script) hotline.Status {
+func statusOfAnnouncement(c *hotline.SignedConvention, x *Script) hotline.Status {
 	for _, p := range x.With {
 		if !c.Carries(hotline.KindAdvanceNotice, hotline.Actual, x.Lead, p) &&
 			c.Carries(hotline.KindAdvanceNotice, hotline.Exercise, x.Lead, p) {
@@ -33,14 +32,14 @@ func statusOfAnnouncement(c *hotline.SignedConvention, x *drill.Script) hotline.
 }
 
 // Unfit returns the members of an exercise whose type has no part in alerts.
-func Unfit(c *hotline.SignedConvention, x *drill.Script) []hotline.Party {
+func Unfit(c *hotline.SignedConvention, x *Script) []hotline.Party {
 	return slices.DeleteFunc(x.Parties(), func(p hotline.Party) bool {
 		return c.Excludes(p, &hotline.Header{Kind: hotline.KindAdvanceNotice}) == ""
 	})
 }
 
 // Announcement returns the advance notice of an exercise whose window opens at begins.
-func Announcement(c *hotline.SignedConvention, x *drill.Script, begins hotline.Time,
+func Announcement(c *hotline.SignedConvention, x *Script, begins hotline.Time,
 	urgency hotline.Precedence) *compose.Message {
 	return &compose.Message{Kind: hotline.KindAdvanceNotice, Status: statusOfAnnouncement(c, x),
 		Precedence: urgency, To: x.With,
@@ -57,7 +56,7 @@ type announcement struct {
 
 // findAnnouncement finds the announcement of a script. It refuses unless every other party has
 // acknowledged the announcement and the window is open.
-func findAnnouncement(ctx context.Context, s *officer.Session, x *drill.Script) (*announcement, error) {
+func findAnnouncement(ctx context.Context, s *officer.Session, x *Script) (*announcement, error) {
 	if !slices.Contains(x.Parties(), s.Party()) {
 		return nil, fault.Refuse(hotline.CodeWrongSender,
 			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
@@ -99,7 +98,7 @@ func findAnnouncement(ctx context.Context, s *officer.Session, x *drill.Script) 
 // readIfAnnouncesScript decrypts an advance notice and returns it if it announces script x, or else
 // nil.
 func readIfAnnouncesScript(ctx context.Context, s *officer.Session, it *desk.InboxItem,
-	x *drill.Script) (*announcement, error) {
+	x *Script) (*announcement, error) {
 	_, st, body, err := s.Reader().Read(ctx, it.ID.String())
 	if err != nil {
 		return nil, err
@@ -113,7 +112,7 @@ func readIfAnnouncesScript(ctx context.Context, s *officer.Session, it *desk.Inb
 
 // checkConsent returns an error unless every party has acknowledged the exercise's
 // announcement and its window is open.
-func checkConsent(s *officer.Session, x *drill.Script, it *desk.InboxItem, n *announcement) error {
+func checkConsent(s *officer.Session, x *Script, it *desk.InboxItem, n *announcement) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
 		return fault.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
 			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
