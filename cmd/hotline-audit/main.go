@@ -17,7 +17,6 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/internal/help"
-	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
@@ -61,7 +60,7 @@ func newRootCmd(code *int) *cobra.Command {
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.AddCommand(newReplayCmd(code), newVerdictsCmd(code), newCrossCmd(code), newQuestionCmd(code),
 		newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code),
-		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.ManCommand("1"))
+		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), help.ManCommand("1"))
 	addHelp(root)
 	help.CompleteFlags(root, map[string][]string{"lang": hotline.Strings(codebook.Languages),
 		"what": render.Tables, "withhold": {"observations", "text", "both"}})

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"example.org/hotline/cmd/internal/help"
-	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/profile"
 )
@@ -64,7 +63,7 @@ func TestHelpBeginsWithTheDailyCommands(t *testing.T) {
 // Promise: the full list, completion and the man pages have every command.
 func TestNoCommandIsHidden(t *testing.T) {
 	all, completed, pages := printedBy(t, "help", "commands"), "\n"+printedBy(t, "__complete", ""), t.TempDir()
-	if err := manual.WriteManPages(newRootCmd(), "1", pages); err != nil {
+	if err := help.WriteManPages(newRootCmd(), "1", pages); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range newRootCmd().Commands() {

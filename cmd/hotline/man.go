@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/cmd/internal/manual"
+	"example.org/hotline/cmd/internal/help"
 )
 
 // newManCmd returns the command that generates the man pages.
@@ -15,7 +15,7 @@ func newManCmd(a *cli.App) *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := args[0]
-			if err := manual.WriteManPages(cmd.Root(), "1", dir); err != nil {
+			if err := help.WriteManPages(cmd.Root(), "1", dir); err != nil {
 				return err
 			}
 			return a.PrintJSONOrTextf(map[string]string{"dir": dir}, "man pages are in %s\n", dir)

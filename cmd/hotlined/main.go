@@ -27,7 +27,6 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/internal/help"
-	"example.org/hotline/cmd/internal/manual"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -111,7 +110,7 @@ func newRootCmd() *cobra.Command {
 				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newAddressCmd(&path), newRecoverCmd(&path),
-		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), newReloadCmd(&path), manual.ManCommand("8"),
+		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), newReloadCmd(&path), help.ManCommand("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)

@@ -1,5 +1,5 @@
-// Package manual writes the man pages of a program.
-package manual
+// Package help writes the man pages of a program.
+package help
 
 import (
 	"fmt"
