@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/composer"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/integrity"
 	"example.org/hotline/ops/node/internal/keyring"
@@ -19,7 +18,7 @@ type bodyChecker struct {
 	log      *slog.Logger
 	docs     *documents.Documents
 	keys     *keyring.Keyring
-	composer *composer.Composer
+	composer *Composer
 }
 
 // recheckSpan is how many recent entries a new leader checks again. The previous leader may have

@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/composer"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
@@ -44,7 +43,7 @@ func (n *Node) initComponentsBeforeStore() {
 // keys must be open.
 func (n *Node) initSigning() error {
 	n.docs.Store = n.store
-	n.composer = &composer.Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
+	n.composer = &Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now}
 	n.heads = &heads.Heads{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
 		Current: func() bool { return n.isStarted() && n.group.Current() }}

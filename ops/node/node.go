@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/composer"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/heads"
@@ -91,7 +90,7 @@ type Node struct {
 	members  *membership.Manager
 	moves    membership.AddressCheck
 	joining  membership.ObstacleCheck
-	composer *composer.Composer
+	composer *Composer
 	commands commandHandler
 	leader   *leader
 	peers    peerServices

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/ops/node/internal/composer"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -22,7 +21,7 @@ type relayedEnvelope struct {
 // of entry for it.
 type relayRecorder struct {
 	log      *slog.Logger
-	composer *composer.Composer
+	composer *Composer
 	group    *group.Group
 
 	rate  peerLimiter // limits how many forwarded envelopes are recorded per sender

@@ -18,7 +18,7 @@ var signers = map[string]bool{
 	"ops/party/ceremony/convention.go: Finish":       false,
 	"ops/party/ceremony/directory.go: SignDirectory": false,
 	"ops/party/ceremony/rehearsal.go: asSuccessorOf": false,
-	"ops/node/internal/composer/composer.go: Sign":   false,
+	"ops/node/composer.go: Sign":                     false,
 }
 
 // Promise: no statement of an officer is signed without the check before signing.

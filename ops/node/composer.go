@@ -1,9 +1,9 @@
-// Package composer writes the statements that a group makes without an officer. Examples are an
+// Package node writes the statements that a group makes without an officer. Examples are an
 // escalation, which tells a peer that we have missed our deadline to acknowledge, and the regular
 // test of a connection. The ledger decides that one is due. The leader builds it, signs it with the
 // key that our nodes share for such statements (the service key), and submits it with the index of
 // the entry that caused it.
-package composer
+package node
 
 import (
 	"context"
