@@ -13,10 +13,10 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/readiness"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // commandHandler makes the checks that the leader runs outside the ledger, and proposes the
@@ -25,7 +25,7 @@ type commandHandler struct {
 	store    *store.Store
 	group    *group.Group
 	docs     *documents.Documents
-	roster   *roster.RosterTracker
+	roster   *endpoint.RosterTracker
 	rotation *keyring.Rotation
 	tickets  *ticketIndex
 	checker  *readiness.Checker

@@ -18,11 +18,11 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/heads"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/membership"
-	"example.org/hotline/ops/node/internal/roster"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )
@@ -31,7 +31,7 @@ import (
 // opened.
 func (n *Node) initComponentsBeforeStore() {
 	n.docs = &documents.Documents{Party: hotline.Party(n.cfg.Party), Now: n.now}
-	n.roster = &roster.RosterTracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
+	n.roster = &endpoint.RosterTracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,

@@ -19,9 +19,9 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // deliverer sends our statements to peers while this node leads, and retries each until its receipt
@@ -34,7 +34,7 @@ type deliverer struct {
 	log    *slog.Logger
 	now    func() hotline.Time
 	docs   *documents.Documents
-	roster *roster.RosterTracker
+	roster *endpoint.RosterTracker
 	group  *group.Group
 	pulse  *pulse.PulseMonitor
 	// testPaths starts a test of the network paths to a peer's node that are not in use.

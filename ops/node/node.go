@@ -14,13 +14,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/heads"
 	"example.org/hotline/ops/node/internal/integrity"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/node/internal/pulse"
-	"example.org/hotline/ops/node/internal/roster"
 	"example.org/hotline/ops/node/internal/steady"
 	"example.org/hotline/ops/node/logqueue"
 	"example.org/hotline/ops/node/page"
@@ -82,7 +82,7 @@ type Node struct {
 	store    *store.Store
 	group    *group.Group
 	docs     *documents.Documents
-	roster   *roster.RosterTracker
+	roster   *endpoint.RosterTracker
 	keys     *keyring.Keyring
 	rotation *keyring.Rotation
 	heads    *heads.Heads

@@ -16,9 +16,9 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pulse"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // relay routes around a broken line (SPEC §9.8). It sends overdue statements in envelopes through a
@@ -33,7 +33,7 @@ type relay struct {
 	recorder  *relayRecorder
 	log       *slog.Logger
 	now       func() hotline.Time
-	roster    *roster.RosterTracker
+	roster    *endpoint.RosterTracker
 	pulse     *pulse.PulseMonitor
 	refused   *prometheus.CounterVec
 	wake      <-chan struct{} // signals a FLASH for a peer whose line is down

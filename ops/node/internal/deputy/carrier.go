@@ -18,8 +18,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 const (
@@ -34,7 +34,7 @@ const (
 type Carrier struct {
 	Group   *group.Group
 	Line    *link.Line
-	Roster  *roster.RosterTracker
+	Roster  *endpoint.RosterTracker
 	Log     *slog.Logger
 	MaySign func() error
 	// CanCarry reports whether a voter carries questions, and whether it had a line to a peer. That

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/board"
 	"example.org/hotline/ops/node/internal/endpoint"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // Status handles requests for the state of the node, its group, its lines and its duties.
@@ -29,7 +28,7 @@ type Status struct {
 	Cosigned func() *desk.CosignedView
 	Lines    func() []link.PeerStatus
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView
-	Roster   *roster.RosterTracker
+	Roster   *endpoint.RosterTracker
 	Endpoint *endpoint.Endpoint
 	Board    *board.Board
 }

@@ -20,9 +20,9 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // Config holds what a Store needs.
@@ -33,7 +33,7 @@ type Config struct {
 	Ledger *store.Store
 	Group  *group.Group
 	Keys   *keyring.Keyring
-	Roster *roster.RosterTracker
+	Roster *endpoint.RosterTracker
 	Line   *link.Line
 	Log    *slog.Logger
 	Now    func() hotline.Time

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/roster"
+	"example.org/hotline/ops/node/internal/endpoint"
 )
 
 const addressCheckPause = 5 * time.Second
@@ -20,7 +20,7 @@ const addressCheckPause = 5 * time.Second
 // still listens at its old address.
 type AddressCheck struct {
 	Self   string
-	Roster *roster.RosterTracker
+	Roster *endpoint.RosterTracker
 	// Listens is the address at which this node listens, if a directory has ever listed that.
 	Listens string
 	// Dial opens a new connection to a node at its address in the directory, and closes it.

@@ -31,8 +31,8 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // probeTimeout limits the wait for other nodes of the group.
@@ -45,7 +45,7 @@ type Manager struct {
 	Docs   *documents.Documents
 	Store  *store.Store
 	Group  *group.Group
-	Roster *roster.RosterTracker
+	Roster *endpoint.RosterTracker
 	Line   *link.Line
 	Log    *slog.Logger
 	// LacksKeys returns an error if this node lacks the group's keys and another voter has them.

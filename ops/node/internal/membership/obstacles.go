@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/roster"
 )
 
 // obstaclePause is the time between two checks. An election or a join normally takes less.
@@ -23,7 +23,7 @@ const obstaclePause = 10 * time.Second
 // A node without a leader dials all the others. A node with one dials those that have no vote.
 type ObstacleCheck struct {
 	Self   string
-	Roster *roster.RosterTracker
+	Roster *endpoint.RosterTracker
 	Group  *group.Group
 	Log    *slog.Logger
 	// Try returns why this node and another cannot talk, or nil if they can.

@@ -24,9 +24,9 @@ import (
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
-	"example.org/hotline/ops/node/internal/roster"
 	"example.org/hotline/ops/party/ceremony"
 	_ "example.org/hotline/testnet/quick" // for virtual timers under the race detector
 	"example.org/hotline/testnet/virtual"
@@ -94,7 +94,7 @@ type Node struct {
 	Name   string
 	Store  *store.Store
 	Docs   *documents.Documents
-	Roster *roster.RosterTracker
+	Roster *endpoint.RosterTracker
 	Group  *group.Group // only from World.Group
 	Line   *link.Line   // only from World.Group, or after Connect
 
@@ -117,7 +117,7 @@ func (w *World) newNode(p *hotlinetest.Party, name string) *Node {
 	w.t.Cleanup(func() { _ = s.Close() }) // a test may have closed it
 	n := &Node{Name: name, Store: s, world: w, party: p}
 	n.Docs = &documents.Documents{Party: p.Code, Folder: w.folder, Store: s, Now: Now}
-	n.Roster = &roster.RosterTracker{Docs: n.Docs, Cache: documents.OpenCache(dir, Log), Changed: func() {}}
+	n.Roster = &endpoint.RosterTracker{Docs: n.Docs, Cache: documents.OpenCache(dir, Log), Changed: func() {}}
 	n.Roster.InstallInitialRoster(false)
 	return n
 }

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/roster"
+	"example.org/hotline/ops/node/internal/endpoint"
 )
 
 const (
@@ -49,7 +49,7 @@ type Collector struct {
 	Now    func() hotline.Time
 	Sign   func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
 	Line   *link.Line
-	Roster *roster.RosterTracker
+	Roster *endpoint.RosterTracker
 	// MaySign fails while our log may have forked. No witness is asked then, not even for a
 	// checkpoint that is signed already: a witness that cosigned the fork would refuse the right
 	// log.

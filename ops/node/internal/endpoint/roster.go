@@ -1,6 +1,6 @@
-// Package roster decides who may connect to a node: the nodes of its group, the nodes of its peers,
+// Package endpoint decides who may connect to a node: the nodes of its group, the nodes of its peers,
 // and its officers. It derives the list from the directories and suspensions in force.
-package roster
+package endpoint
 
 import (
 	"cmp"
@@ -11,14 +11,13 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/ops/node/internal/endpoint"
 )
 
 // Roster lists the keys that may connect. It is never modified once in force, so readers need no
 // lock.
 type Roster struct {
-	callers map[string]map[keys.ID]endpoint.Caller // permitted callers, by ALPN protocol and key
-	Nodes   map[string]hotline.Node                // our group's nodes, by name
+	callers map[string]map[keys.ID]Caller // permitted callers, by ALPN protocol and key
+	Nodes   map[string]hotline.Node       // our group's nodes, by name
 	// our officers, except revoked and suspended ones
 	Officers  []*hotline.Officer
 	Suspended map[keys.ID]string // names of our officers whose key is suspended
@@ -28,9 +27,9 @@ type Roster struct {
 
 // NewRoster builds the roster of party self from the newest directory of each party.
 func NewRoster(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
-	peers, officers := map[keys.ID]endpoint.Caller{}, map[keys.ID]endpoint.Caller{}
+	peers, officers := map[keys.ID]Caller{}, map[keys.ID]Caller{}
 	r := &Roster{
-		callers: map[string]map[keys.ID]endpoint.Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
+		callers: map[string]map[keys.ID]Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
 			desk.ALPN: officers},
 		Nodes: map[string]hotline.Node{},
 	}
@@ -44,7 +43,7 @@ func NewRoster(self hotline.Party, directories []*hotline.SignedDirectory) *Rost
 		}
 		r.Peers = append(r.Peers, link.Peer{Party: d.Party, Nodes: d.Nodes})
 		for _, n := range d.Nodes {
-			peers[n.Key.ID()] = endpoint.Caller{Party: d.Party, Name: n.Name}
+			peers[n.Key.ID()] = Caller{Party: d.Party, Name: n.Name}
 		}
 	}
 	slices.SortFunc(r.Peers, func(a, b link.Peer) int { return cmp.Compare(a.Party, b.Party) })
@@ -54,12 +53,12 @@ func NewRoster(self hotline.Party, directories []*hotline.SignedDirectory) *Rost
 func (r *Roster) addOwnDirectory(d *hotline.SignedDirectory) {
 	for _, n := range d.Nodes {
 		r.Nodes[n.Name] = n
-		r.callers[replica.ALPN][n.Key.ID()] = endpoint.Caller{Party: d.Party, Name: n.Name}
+		r.callers[replica.ALPN][n.Key.ID()] = Caller{Party: d.Party, Name: n.Name}
 	}
 	for i := range d.Officers {
 		o := &d.Officers[i]
 		if o.Revoked == 0 {
-			r.callers[desk.ALPN][o.Key.ID()] = endpoint.Caller{Party: d.Party, Name: o.Name, Officer: o}
+			r.callers[desk.ALPN][o.Key.ID()] = Caller{Party: d.Party, Name: o.Name, Officer: o}
 			r.Officers = append(r.Officers, o)
 		}
 	}
@@ -135,7 +134,7 @@ func (r *Roster) setOwnNodeAddressesAndKeys(nodes []hotline.Node) {
 	}
 	for _, n := range nodes {
 		r.Nodes[n.Name] = n
-		r.callers[replica.ALPN][n.Key.ID()] = endpoint.Caller{Name: n.Name}
+		r.callers[replica.ALPN][n.Key.ID()] = Caller{Name: n.Name}
 	}
 }
 

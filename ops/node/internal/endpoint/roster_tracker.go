@@ -1,4 +1,4 @@
-package roster
+package endpoint
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/documents"
-	"example.org/hotline/ops/node/internal/endpoint"
 )
 
 // RosterTracker holds the roster in force, and replaces it when the documents change.
@@ -87,7 +86,7 @@ func (t *RosterTracker) RebuildRoster() {
 }
 
 // CallerByKey implements endpoint.admitter.
-func (t *RosterTracker) CallerByKey(alpn string, key keys.Public) (endpoint.Caller, bool) {
+func (t *RosterTracker) CallerByKey(alpn string, key keys.Public) (Caller, bool) {
 	c, ok := t.Get().callers[alpn][key.ID()]
 	return c, ok
 }
