@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/pulse"
 )
 
 // deliverer sends our statements to peers while this node leads, and retries each until its receipt
@@ -36,7 +35,7 @@ type deliverer struct {
 	docs   *documents.Documents
 	roster *endpoint.RosterTracker
 	group  *group.Group
-	pulse  *pulse.PulseMonitor
+	pulse  *group.PulseMonitor
 	// testPaths starts a test of the network paths to a peer's node that are not in use.
 	testPaths func(hotline.Node)
 	relayNow  chan<- struct{} // wakes the relay

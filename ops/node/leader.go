@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/pager"
-	"example.org/hotline/ops/node/internal/pulse"
 	"example.org/hotline/ops/node/internal/readiness"
 )
 
@@ -30,7 +29,7 @@ type leader struct {
 	checker   *readiness.Checker
 	log       *slog.Logger
 	now       func() hotline.Time
-	pulse     *pulse.PulseMonitor
+	pulse     *group.PulseMonitor
 
 	compose      composeFunc
 	maySign      func() error

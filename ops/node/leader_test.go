@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/pulse"
 	"example.org/hotline/ops/node/internal/readiness"
 )
 
@@ -28,7 +27,7 @@ func TestStatementOfTheGroupIsTriedAgain(t *testing.T) {
 			}
 		})
 		defer queue.stop()
-		l := &leader{store: n.Store, now: nodetest.Now, pulse: new(pulse.PulseMonitor)}
+		l := &leader{store: n.Store, now: nodetest.Now, pulse: new(group.PulseMonitor)}
 		nodetest.Go(t, func(ctx context.Context) { l.effectLoop(ctx, new(senders), queue, nil) })
 		time.Sleep(11 * time.Second)
 		if tries.Load() != 2 {
@@ -143,7 +142,7 @@ func TestDeadlineIsNoticedAfterAClockJump(t *testing.T) {
 			proposed.Store(true)
 			return hotline.Refuse(hotline.CodeNotLeader, "the test needs no commit")
 		}
-		l := &leader{store: n.Store, log: nodetest.Log, now: now, pulse: new(pulse.PulseMonitor),
+		l := &leader{store: n.Store, log: nodetest.Log, now: now, pulse: new(group.PulseMonitor),
 			group: group.New(group.Config{Prepare: prepare}), maySign: func() error { return nil }}
 		nodetest.Go(t, func(ctx context.Context) { l.deadlineLoop(ctx, nil) })
 		synctest.Wait()

@@ -20,8 +20,6 @@ import (
 	"example.org/hotline/ops/node/internal/integrity"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/membership"
-	"example.org/hotline/ops/node/internal/pulse"
-	"example.org/hotline/ops/node/internal/steady"
 	"example.org/hotline/ops/node/logqueue"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
@@ -53,7 +51,7 @@ type Options struct {
 	// call ServeParser first in its main function.
 	ConfineParsers bool
 	// Turned is only for the tests of this module, which freeze a loop of the node in it.
-	Turned pulse.PulseHook
+	Turned group.PulseHook
 
 	// how long a confined parser may take; 0 means parseLimit
 	parseLimit time.Duration
@@ -72,10 +70,10 @@ type Node struct {
 	cfg      *config.Config
 	opt      Options
 	log      *slog.Logger
-	clock    *steady.SteadyClock // the source of opt.Now
+	clock    *group.SteadyClock // the source of opt.Now
 	metrics  *metrics
 	logQueue *logqueue.Queue // holds the lines of log
-	pulse    pulse.PulseMonitor
+	pulse    group.PulseMonitor
 	joins    bool // the node has started without a log, and gets it from its group
 
 	// The components. Each guards its own state.
@@ -113,9 +111,9 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		opt.Now = time.Now
 	}
 	if opt.readings == nil {
-		opt.readings = steady.WallAndUptime(opt.Now)
+		opt.readings = group.WallAndUptime(opt.Now)
 	}
-	clock := steady.NewSteadyClock(opt.readings)
+	clock := group.NewSteadyClock(opt.readings)
 	opt.Now = clock.Now
 	n := &Node{cfg: cfg, opt: opt, clock: clock, started: make(chan struct{})}
 	n.log, n.logQueue = logqueue.New(opt.Logger.With("node", cfg.Node))

@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/pulse"
 )
 
 // relay routes around a broken line (SPEC §9.8). It sends overdue statements in envelopes through a
@@ -34,7 +33,7 @@ type relay struct {
 	log       *slog.Logger
 	now       func() hotline.Time
 	roster    *endpoint.RosterTracker
-	pulse     *pulse.PulseMonitor
+	pulse     *group.PulseMonitor
 	refused   *prometheus.CounterVec
 	wake      <-chan struct{} // signals a FLASH for a peer whose line is down
 	// awaitHellos returns once signatures are no longer held back.

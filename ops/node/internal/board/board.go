@@ -35,8 +35,6 @@ import (
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
-	"example.org/hotline/ops/node/internal/pulse"
-	"example.org/hotline/ops/node/internal/steady"
 )
 
 // SharedFile, in the data directory, holds attention.Shared.
@@ -48,8 +46,8 @@ type Config struct {
 	Store    *store.Store
 	Keys     *keyring.Keyring
 	Log      *slog.Logger
-	Clock    *steady.SteadyClock
-	Pulse    *pulse.PulseMonitor
+	Clock    *group.SteadyClock
+	Pulse    *group.PulseMonitor
 	Officers func() []*hotline.Officer
 	HitPause time.Duration
 	Notify   func([]ledger.Effect) // tells the desks that watch this node

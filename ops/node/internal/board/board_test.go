@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/attention"
+	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/steady"
 )
 
 // Promise: an officer can pause the pages about a peer only while a statement waits for that peer.
@@ -20,7 +20,7 @@ func TestTakeNeedsAStatementThatWaits(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		n := w.Alone()
 		b := Open(Config{DataDir: t.TempDir(), Store: n.Store, Log: nodetest.Log,
-			Clock:            steady.NewSteadyClock(steady.WallAndUptime(time.Now)),
+			Clock:            group.NewSteadyClock(group.WallAndUptime(time.Now)),
 			Officers:         func() []*hotline.Officer { return nil },
 			ListsLost:        func(*ledger.State) []attention.ListsLost { return nil },
 			Notify:           func([]ledger.Effect) {},

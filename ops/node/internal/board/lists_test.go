@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/attention"
+	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/steady"
 )
 
 // Promise: the lists that follow FLASH samples page their releaser as a FLASH, once for all lists
@@ -27,7 +27,7 @@ func TestListOfAFloodPagesLikeItsSample(t *testing.T) {
 			officers = append(officers, &o)
 		}
 		b := Open(Config{DataDir: t.TempDir(), Store: n.Store, Keys: n.Keys(), Log: nodetest.Log,
-			Clock:            steady.NewSteadyClock(steady.WallAndUptime(time.Now)),
+			Clock:            group.NewSteadyClock(group.WallAndUptime(time.Now)),
 			Officers:         func() []*hotline.Officer { return officers },
 			ListsLost:        func(*ledger.State) []attention.ListsLost { return nil },
 			LacksClockQuorum: func() bool { return false }})

@@ -9,9 +9,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/attention"
+	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/pulse"
-	"example.org/hotline/ops/node/internal/steady"
 )
 
 // Promise: a case is live from a warning until that is taken back.
@@ -70,8 +69,8 @@ func TestOnlyTheFirstReadingMayTakeLong(t *testing.T) {
 			stuck     bool
 		}{"first": {n, 0, false}, "later": {n, 3 * time.Second, true}, "without history": {n.Lagging(), 3 * time.Second, false}} {
 			from := time.Now().Add(c.hangsFrom)
-			b := Open(Config{DataDir: t.TempDir(), Store: c.node.Store, Log: nodetest.Log, Pulse: new(pulse.PulseMonitor),
-				Clock: steady.NewSteadyClock(steady.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return nil },
+			b := Open(Config{DataDir: t.TempDir(), Store: c.node.Store, Log: nodetest.Log, Pulse: new(group.PulseMonitor),
+				Clock: group.NewSteadyClock(group.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return nil },
 				ListsLost: func(*ledger.State) []attention.ListsLost { return nil }, Notify: func([]ledger.Effect) {},
 				LacksClockQuorum: func() bool { return false },
 				LacksLeader: func() bool {

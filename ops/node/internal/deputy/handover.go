@@ -40,7 +40,7 @@ type Voters interface {
 	TransferLeadershipTo(ctx context.Context, voters []string) error
 }
 
-// Disk is the part of pulse.DiskPulse that a HandOver uses.
+// Disk is the part of group.DiskPulse that a HandOver uses.
 type Disk interface {
 	Slow() bool
 	Quick() bool
@@ -54,7 +54,7 @@ type HandOver struct {
 	// A leader that may not sign must neither hand over nor restart: its successor might not know
 	// the reason, and fork the log.
 	MaySign func() error
-	Stuck   func() error // see pulse.PulseMonitor
+	Stuck   func() error // see group.PulseMonitor
 	// Fit reports whether nothing would make this node give up the lead.
 	Fit func() bool
 }

@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/ops/node/internal/board"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/steady"
 	"example.org/hotline/ops/node/internal/witness"
 )
 
@@ -38,7 +37,7 @@ func newAnswering(t *testing.T, w *nodetest.World, n *nodetest.Node) *answering 
 	ring := n.Keys()
 	current := func(context.Context) error { return nil }
 	b := board.Open(board.Config{DataDir: t.TempDir(), Store: n.Store, Keys: ring, Log: nodetest.Log,
-		Clock: steady.NewSteadyClock(steady.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
+		Clock: group.NewSteadyClock(group.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
 		ListsLost: func(*ledger.State) []attention.ListsLost { return nil }, LacksClockQuorum: func() bool { return false }})
 	d := &Dispatcher{Store: n.Store, Now: nodetest.Now, Log: nodetest.Log, CatchUp: current,
 		Behind: func() error { return nil },

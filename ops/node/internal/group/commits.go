@@ -5,13 +5,12 @@ import (
 
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/pulse"
 )
 
 // WatchCommits shows, until ctx ends, that this node's entries are committed while it leads. Raft
 // lets a leader stay as long as its small heartbeats arrive, even if none of its entries does.
 // The leader is not to blame while slowQuorum says that they wait for other voters' disks.
-func WatchCommits(ctx context.Context, m *pulse.PulseMonitor, stats func() replica.Stats, slowQuorum func() bool) {
+func WatchCommits(ctx context.Context, m *PulseMonitor, stats func() replica.Stats, slowQuorum func() bool) {
 	loop := m.Watch("the leader's entries, which the other nodes do not confirm")
 	defer loop.End()
 	for applied := uint64(0); timing.SleepToSecond(ctx); {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/ops/node/internal/pulse"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -27,7 +26,7 @@ func TestLeaderThatCommitsNothingIsStuck(t *testing.T) {
 		"without a quorum": {replica.Stats{Applied: 7, Last: 8}, 0, false, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var m pulse.PulseMonitor
+			var m PulseMonitor
 			go m.Run(t.Context())
 			go WatchCommits(t.Context(), &m, func() replica.Stats {
 				c.stats.Applied += c.pace

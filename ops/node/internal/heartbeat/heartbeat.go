@@ -35,7 +35,7 @@ type Heartbeat struct {
 	// sees.
 	Barrier func(context.Context) error
 	CanWake func() bool  // whether a page of any voter would wake an officer
-	Stuck   func() error // see pulse.PulseMonitor
+	Stuck   func() error // see group.PulseMonitor
 	Log     *slog.Logger
 
 	alarm atomic.Pointer[string]

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/pulse"
 )
 
 const (
@@ -88,7 +87,7 @@ func (pg *Pager) catchUpAfterPause(ctx context.Context) bool {
 
 // pauseAfterReading waits longer the more pages are open, because reading them locks the ledger's
 // state.
-func pauseAfterReading(ctx context.Context, loop *pulse.Loop, openPages int) {
+func pauseAfterReading(ctx context.Context, loop *group.Loop, openPages int) {
 	loop.Wait()
 	timing.Sleep(ctx, time.Duration(openPages)*pausePerPage)
 }

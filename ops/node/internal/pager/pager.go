@@ -65,7 +65,6 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/pulse"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
 )
@@ -81,7 +80,7 @@ type Config struct {
 	Group    *group.Group
 	Log      *slog.Logger
 	Now      func() hotline.Time
-	Pulse    *pulse.PulseMonitor
+	Pulse    *group.PulseMonitor
 	// commits a command, retrying while the error is transient
 	Commit func(context.Context, *ledger.Command) error
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and

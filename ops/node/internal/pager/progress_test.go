@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/node/internal/attention"
+	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/pulse"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
 )
@@ -111,7 +111,7 @@ func TestWaitingPageIsReportedOnlyIfItWillLeave(t *testing.T) {
 		"no channel":          {precedence: hotline.Flash, jobs: 256, none: true},
 	} {
 		pg := newTestPager(t, wholeSeconds)
-		pg.Pulse = new(pulse.PulseMonitor)
+		pg.Pulse = new(group.PulseMonitor)
 		pg.evidence.failing["phone"] = c.fails
 		if c.none {
 			pg.Channels = new(page.Pager)
@@ -237,7 +237,7 @@ func TestEndedCallStopsItsPage(t *testing.T) {
 // the node stuck.
 func TestPauseForManyPagesIsExcused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var m pulse.PulseMonitor
+		var m group.PulseMonitor
 		nodetest.Go(t, m.Run)
 		began := time.Now()
 		pauseAfterReading(t.Context(), m.Watch("pages"), 600_000)

@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/pulse"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
 )
@@ -89,7 +88,7 @@ func pagerAt(t *testing.T, n *nodetest.Node) (*Pager, *services) {
 	}
 	pg := New(Config{Party: "XA", Node: n.Name, DataDir: t.TempDir(), Channels: channels, Store: n.Store, Log: nodetest.Log,
 		Group: n.Group, Able: func(hotline.Duty, func(string) bool) []string { return nil },
-		Now: wholeSeconds, Pulse: new(pulse.PulseMonitor), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
+		Now: wholeSeconds, Pulse: new(group.PulseMonitor), Officers: func() []*hotline.Officer { return n.Roster.Get().Officers },
 		Substitutes: func(hotline.Duty, []string) []string { return nil },
 		Pages:       counter("office", "status"), Attempts: counter("channel", "result"), Ends: counter("end")})
 	nodetest.Go(t, pg.Pulse.Run)

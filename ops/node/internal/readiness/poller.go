@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/pulse"
 )
 
 const (
@@ -37,7 +36,7 @@ type Poller struct {
 	Now   func() hotline.Time
 	Group *group.Group
 	Up    *prometheus.GaugeVec
-	Pulse *pulse.PulseMonitor
+	Pulse *group.PulseMonitor
 
 	mu    sync.Mutex
 	nodes map[string]*nodeState

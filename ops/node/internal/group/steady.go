@@ -1,4 +1,4 @@
-// Package steady protects a node from jumps of the system's wall clock. It notices a jump by
+// Package group protects a node from jumps of the system's wall clock. It notices a jump by
 // comparing that clock with the monotonic one, and does not follow it at once.
 //
 // Log time never goes back. A node that believed a clock 30 days ahead for ten seconds would fire
@@ -7,7 +7,7 @@
 // Other clocks can confirm a jump of ours, but a node never adopts a peer's time, which comes
 // unsigned. A lying peer could otherwise hold our log's time back, and the delayed deadlines would
 // later all fire at once.
-package steady
+package group
 
 import (
 	"sync"

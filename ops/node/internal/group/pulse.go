@@ -1,4 +1,4 @@
-// Package pulse notices that a loop of the node stands still, whatever the cause. Each loop that a
+// Package group notices that a loop of the node stands still, whatever the cause. Each loop that a
 // guarantee needs shows that it turns. One that does not for 30 ticks makes the node stuck.
 //
 // The monitor counts its own ticks, and reads no clock. So a machine that was suspended, or whose
@@ -6,7 +6,7 @@
 //
 // Nor does the wait for a slow write to Raft's log count. A restart would not help, and that write
 // has its own timeout, disk_wait.
-package pulse
+package group
 
 import (
 	"context"
