@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/documents"
-	"example.org/hotline/ops/node/internal/integrity"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/keyring"
 )
 
@@ -31,7 +31,7 @@ func (b *bodyChecker) run(ctx context.Context) {
 	at := b.store.Size()
 	b.recheckRecentBodies(ctx, at)
 	for b.store.Await(ctx, at+1) {
-		integrity.WaitUntilLogIdle(ctx, b.store)
+		guard.WaitUntilLogIdle(ctx, b.store)
 		for size := b.store.Size(); at < size && ctx.Err() == nil; at++ {
 			b.checkReadable(ctx, at)
 		}

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/heads"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/party/ceremony"
@@ -45,9 +45,9 @@ func (n *Node) initSigning() error {
 	n.docs.Store = n.store
 	n.composer = &Composer{Self: n.cfg.Node, Docs: n.docs, Keys: n.keys, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now}
-	n.heads = &heads.Heads{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
+	n.heads = &guard.Heads{Docs: n.docs, Store: n.store, Group: n.group, Log: n.log, Now: n.now, Count: n.Count,
 		Current: func() bool { return n.isStarted() && n.group.Current() }}
-	n.hold = &heads.Hold{Peers: func() []link.Peer { return n.roster.Get().Peers }, Clocks: n.opt.readings,
+	n.hold = &guard.Hold{Peers: func() []link.Peer { return n.roster.Get().Peers }, Clocks: n.opt.readings,
 		Reconnect: func() { n.peers.line.Reconnect() }}
 	err := n.heads.LoadRecoveryState(n.cfg.Data)
 	n.roster.InstallInitialRoster(n.heads.Restored)

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/retired"
+	"example.org/hotline/ops/node/internal/guard"
 )
 
 // envelopes seals and opens the envelopes that carry statements and receipts where there is no
@@ -29,7 +29,7 @@ type envelopes struct {
 	log      *slog.Logger
 	now      func() hotline.Time
 	group    *group.Group
-	retired  retired.RetiredKeys
+	retired  guard.RetiredKeys
 	early    earlyRetractions
 	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/retired"
 )
 
 // Promise: an officer gets an envelope only for a statement of ours, and only for its addressee.
@@ -98,7 +98,7 @@ func newTestRelay(t *testing.T, w *nodetest.World) *relay {
 		return rv.commitStatement(t.Context(), r.From, newReceiveCommand(r.Deliver))
 	})
 	ev := &envelopes{store: n.Store, receiver: rv, group: n.Group,
-		retired: retired.RetiredKeys{Party: "XA", Store: n.Store, Group: n.Group},
+		retired: guard.RetiredKeys{Party: "XA", Store: n.Store, Group: n.Group},
 		unseal:  func(use func(*keys.SealingPrivate) error) error { return use(w.A.Sealing) }}
 	return &relay{party: "XA", store: n.Store, envelopes: ev, refused: refused}
 }

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/integrity"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -72,7 +72,7 @@ func (n *Node) Agree(f func(*tlog.Hash)) error {
 
 // ScrubAt makes a node scrub its ledger files at this interval, at full speed.
 func (o *Options) ScrubAt(every time.Duration) {
-	o.scrub = &integrity.ScrubPace{Every: every, Rate: 1 << 40}
+	o.scrub = &guard.ScrubPace{Every: every, Rate: 1 << 40}
 }
 
 // Entry reads an entry of the node's log from its files.

@@ -16,8 +16,7 @@ import (
 	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/heads"
-	"example.org/hotline/ops/node/internal/integrity"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/node/logqueue"
@@ -58,7 +57,7 @@ type Options struct {
 	// a test sleeps in it to delay synced writes; may be nil
 	slowDisk func()
 	// pace of the integrity scan; nil means the default
-	scrub *integrity.ScrubPace
+	scrub *guard.ScrubPace
 	// rate limit of file transfers; 0 means hotline.FileRate
 	fileRate int
 	// reads wall time and uptime; nil derives both from Now
@@ -83,8 +82,8 @@ type Node struct {
 	roster   *endpoint.RosterTracker
 	keys     *keyring.Keyring
 	rotation *keyring.Rotation
-	heads    *heads.Heads
-	hold     *heads.Hold
+	heads    *guard.Heads
+	hold     *guard.Hold
 	members  *membership.Manager
 	moves    membership.AddressCheck
 	joining  membership.ObstacleCheck

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/filestore"
 	"example.org/hotline/ops/node/internal/gateway"
-	"example.org/hotline/ops/node/internal/retired"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -81,7 +81,7 @@ func (n *Node) wirePeers() {
 		pulse: &n.pulse, attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		early: earlyRetractions{deferred: map[hotline.ID]bool{}},
-		group: n.group, retired: retired.RetiredKeys{Party: party, Store: n.store, Group: n.group},
+		group: n.group, retired: guard.RetiredKeys{Party: party, Store: n.store, Group: n.group},
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)
 		}}

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/documents"
-	"example.org/hotline/ops/node/internal/heads"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -92,7 +92,7 @@ func (r *recoverer) compareHeads(record *recovery.Record, sources []*source, lon
 			known = append(known, s.head)
 		}
 		if s.isData {
-			known = append(known, slices.DeleteFunc(heads.SavedIn(s.dir), r.isUnproven)...)
+			known = append(known, slices.DeleteFunc(guard.SavedIn(s.dir), r.isUnproven)...)
 		}
 	}
 	known = slices.DeleteFunc(known, func(h *recovery.Head) bool {
@@ -145,7 +145,7 @@ func (r *recoverer) newestLadders(sources []*source) (list []recovery.Ladder) {
 	}
 	for _, s := range sources {
 		if s.fault == nil {
-			offer(s.state.Generation(), heads.NonDefaultLadders(s.state))
+			offer(s.state.Generation(), guard.NonDefaultLadders(s.state))
 		}
 	}
 	for _, seat := range slices.Sorted(maps.Keys(newest)) {

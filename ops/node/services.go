@@ -21,8 +21,8 @@ import (
 	"example.org/hotline/ops/node/internal/deputy"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/heartbeat"
-	"example.org/hotline/ops/node/internal/integrity"
 	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/node/internal/readiness"
 	"example.org/hotline/ops/node/internal/record"
@@ -50,8 +50,8 @@ type localServices struct {
 	cosigned  witness.HeadCache
 	record    record.PublicRecord
 	backups   *backups.Monitor
-	verifier  integrity.Verifier
-	scrubber  integrity.Scrubber
+	verifier  guard.Verifier
+	scrubber  guard.Scrubber
 	poller    readiness.Poller
 	checker   readiness.Checker
 	desks     desks.Dispatcher
@@ -85,9 +85,9 @@ func (n *Node) openServices() (err error) {
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Keys:     n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
 	n.local.standIn = pager.StandIn{Pager: n.local.pager, Calls: n.local.board.Calls}
-	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
+	n.local.verifier = guard.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
-	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
+	n.local.scrubber = guard.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
 		LastPass: store.OpenNumber(filepath.Join(n.cfg.Data, "scrubbed")), ScrubFiles: n.peers.files.Scrub}
 	n.initReadiness()
 	n.initDesks()

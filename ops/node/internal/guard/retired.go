@@ -1,4 +1,4 @@
-// Package retired refuses tenders and receipts that were signed with a peer's old log key after the
+// Package guard refuses tenders and receipts that were signed with a peer's old log key after the
 // peer had replaced (retired) that key (SPEC §9.7 rule 11).
 //
 // A directory cannot say that a key was stolen, so every rotation is treated as if it was. On a
@@ -12,7 +12,7 @@
 //
 // The check is made on arrival and never in the ledger, whose rules followers and auditors share
 // with older releases. It keeps no state: our log holds the tenders.
-package retired
+package guard
 
 import (
 	"bytes"

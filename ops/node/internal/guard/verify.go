@@ -1,4 +1,4 @@
-// Package integrity checks the committed log in the background, and stops the process if it finds
+// Package guard checks the committed log in the background, and stops the process if it finds
 // a bad signature or a damaged file.
 //
 //   - Verification (verify.go). The leader verifies signatures before it proposes a command. Every
@@ -13,7 +13,7 @@
 // Verification and the opening of received bodies yield to live traffic: both wait for a tenth of a
 // second without a commit, but ten seconds at most. So a burst of statements gets its receipts
 // first.
-package integrity
+package guard
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-// Package heads keeps a node from forking its party's log, that is, from signing two different
+// Package guard keeps a node from forking its party's log, that is, from signing two different
 // histories. That could happen after a restore from an old backup.
 //
 // A head is the size and root hash of a log at some moment. Each tender and receipt that we sign
@@ -16,7 +16,7 @@
 // A head counts only with our party's signature, or any peer could silence us by inventing one. A
 // head signed with a key that our log has since replaced does not stop us either, because a thief
 // of the old key could have made it (retired.go).
-package heads
+package guard
 
 import (
 	"bytes"
