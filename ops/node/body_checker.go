@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/keyring"
 )
@@ -16,7 +15,7 @@ import (
 type bodyChecker struct {
 	store    *store.Store
 	log      *slog.Logger
-	docs     *documents.Documents
+	docs     *keyring.Documents
 	keys     *keyring.Keyring
 	composer *Composer
 }

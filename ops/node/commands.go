@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
@@ -24,7 +23,7 @@ import (
 type commandHandler struct {
 	store    *store.Store
 	group    *group.Group
-	docs     *documents.Documents
+	docs     *keyring.Documents
 	roster   *endpoint.RosterTracker
 	rotation *keyring.Rotation
 	tickets  *ticketIndex
@@ -218,7 +217,7 @@ func (h *commandHandler) checkSenderTakesPart(c *ledger.Command) error {
 	}
 	st, err := c.ParseStatement()
 	if err == nil {
-		h.store.View(func(s *ledger.State) { err = documents.CheckSenderTakesPart(s, st, h.docs.Now()) })
+		h.store.View(func(s *ledger.State) { err = keyring.CheckSenderTakesPart(s, st, h.docs.Now()) })
 	}
 	return err
 }

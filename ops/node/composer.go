@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/witness"
@@ -22,7 +21,7 @@ import (
 // Composer builds, signs and submits the statements of the group.
 type Composer struct {
 	Self  string // this node's name
-	Docs  *documents.Documents
+	Docs  *keyring.Documents
 	Keys  *keyring.Keyring
 	Store *store.Store
 	Group *group.Group

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/desks"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/guard"
@@ -30,8 +29,8 @@ import (
 // initComponentsBeforeStore builds the components that must exist before the store and the keys are
 // opened.
 func (n *Node) initComponentsBeforeStore() {
-	n.docs = &documents.Documents{Party: hotline.Party(n.cfg.Party), Now: n.now}
-	n.roster = &endpoint.RosterTracker{Docs: n.docs, Cache: documents.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
+	n.docs = &keyring.Documents{Party: hotline.Party(n.cfg.Party), Now: n.now}
+	n.roster = &endpoint.RosterTracker{Docs: n.docs, Cache: keyring.OpenCache(n.cfg.Data, n.log), Changed: n.applyRoster}
 	n.local.watchers, n.peers.lines = desks.NewWatchers(), newLineStats(n.now)
 	n.metrics = newMetrics(n)
 	n.group = group.New(group.Config{Self: n.cfg.Node, Log: n.log, Now: n.now, Answer: n.routeGroupRequest,
@@ -151,12 +150,12 @@ func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	return documents.MergeWithCache(docs, hotline.Party(cfg.Party), cfg.Data), nil
+	return keyring.MergeWithCache(docs, hotline.Party(cfg.Party), cfg.Data), nil
 }
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.
 func CheckKeys(cfg *config.Config, docs *ceremony.Documents, passphrase []byte) error {
-	_, err := loadCheckedKeys(cfg, &documents.Documents{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
+	_, err := loadCheckedKeys(cfg, &keyring.Documents{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	return err
 }
 
@@ -167,7 +166,7 @@ var errLeftDirectory = errors.New("it has left, and runs only with its own data 
 // loadCheckedKeys opens the node's keys, and compares them and its name with the directory in the
 // folder. Other nodes would refuse a wrong key without saying why. mayHaveLeft accepts a node that
 // only an earlier directory lists.
-func loadCheckedKeys(cfg *config.Config, docs *documents.Documents, passphrase []byte, mayHaveLeft bool) (*keyring.Keyring, error) {
+func loadCheckedKeys(cfg *config.Config, docs *keyring.Documents, passphrase []byte, mayHaveLeft bool) (*keyring.Keyring, error) {
 	k, err := keyring.Load(cfg.Keys.Dir, passphrase, docs)
 	if err != nil {
 		return nil, err

@@ -18,9 +18,9 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // deliverer sends our statements to peers while this node leads, and retries each until its receipt
@@ -32,7 +32,7 @@ type deliverer struct {
 	lines  *lineStats
 	log    *slog.Logger
 	now    func() hotline.Time
-	docs   *documents.Documents
+	docs   *keyring.Documents
 	roster *endpoint.RosterTracker
 	group  *group.Group
 	pulse  *group.PulseMonitor

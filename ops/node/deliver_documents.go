@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/readiness"
 )
 
@@ -35,7 +35,7 @@ func (x *sender) sendNeededDocuments(nodeIndex int, need *link.Need) (attempted 
 		x.sendingDocuments, x.documentsSent = false, time.Now()
 		x.mu.Unlock()
 	}()
-	for _, raw := range documents.EncodedNewerThan(x.store, need.Convention, need.Directory) {
+	for _, raw := range keyring.EncodedNewerThan(x.store, need.Convention, need.Directory) {
 		a, by, err := x.line.AskAny(x.pool.ctx, x.peer, nodeIndex, false, &link.Question{Document: raw})
 		nodeIndex = by
 		if err != nil || a.Code != "" {

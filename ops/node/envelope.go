@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/desks"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/guard"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // envelopes seals and opens the envelopes that carry statements and receipts where there is no
@@ -240,7 +240,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 	for _, raw := range list {
 		st, err := hotline.Parse(raw)
 		if err == nil {
-			ev.store.View(func(s *ledger.State) { err = documents.RefuseDuplicateDocument(s, st) })
+			ev.store.View(func(s *ledger.State) { err = keyring.RefuseDuplicateDocument(s, st) })
 			if err != nil {
 				continue
 			}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
@@ -97,13 +97,13 @@ func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool
 // refuseDataFromBeforeGrowth refuses data from the time when this node was alone, if an import on
 // this machine has since made the group larger. The node would elect itself, take the directory
 // from its folder, and call the other nodes. Raft could then put the old log in place of theirs.
-func refuseDataFromBeforeGrowth(cfg *config.Config, docs *documents.Documents) error {
+func refuseDataFromBeforeGrowth(cfg *config.Config, docs *keyring.Documents) error {
 	if _, err := os.Stat(filepath.Join(cfg.Data, recovery.RestoredFile)); err == nil {
 		return nil // people have chosen this data, and the node adds no member before it has heard its peers
 	}
 	var inData *hotline.SignedDirectory
 	for _, d := range docs.Folder.Of(docs.Party) {
-		if documents.IsCached(cfg.Data, d) {
+		if keyring.IsCached(cfg.Data, d) {
 			inData = d
 		}
 	}

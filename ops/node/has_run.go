@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -21,13 +21,13 @@ import (
 const hasRunText = "This node has run, so it begins no new log in an empty data directory. See RUNBOOK.md.\n"
 
 // hasRunPrefix returns the name of this node's marks, up to the generation of the log.
-func hasRunPrefix(cfg *config.Config, docs *documents.Documents) string {
+func hasRunPrefix(cfg *config.Config, docs *keyring.Documents) string {
 	return fmt.Sprintf("has-run.%s.%s.", cfg.Node, docs.Folder.Conventions[0].ID.Short())
 }
 
 // findHasRunMark returns the path of a mark for the generation that this node would begin, or for a
 // later one. It returns "" if there is none. Only the root key can allow a further generation.
-func findHasRunMark(cfg *config.Config, docs *documents.Documents) (string, error) {
+func findHasRunMark(cfg *config.Config, docs *keyring.Documents) (string, error) {
 	list, err := os.ReadDir(cfg.Keys.Dir)
 	for _, e := range list {
 		number, isMark := strings.CutPrefix(e.Name(), hasRunPrefix(cfg, docs))
@@ -40,7 +40,7 @@ func findHasRunMark(cfg *config.Config, docs *documents.Documents) (string, erro
 }
 
 // refuseSecondLog returns an error if this node has run before. Call it before it founds a log.
-func refuseSecondLog(cfg *config.Config, docs *documents.Documents) error {
+func refuseSecondLog(cfg *config.Config, docs *keyring.Documents) error {
 	mark, err := findHasRunMark(cfg, docs)
 	if err != nil {
 		return fmt.Errorf("keys: %w", err)

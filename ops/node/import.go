@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/node/internal/desks"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // ErrKnown means that the group has a document already.
@@ -24,7 +24,7 @@ var ErrKnown = errors.New("the document is known already")
 func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) {
 	_ = n.catchUpWithLeader(ctx) // without a leader, fall back on this node's state
 	if st, err := hotline.Parse(raw); err == nil {
-		if n.store.View(func(s *ledger.State) { err = documents.RefuseDuplicateDocument(s, st) }); err != nil {
+		if n.store.View(func(s *ledger.State) { err = keyring.RefuseDuplicateDocument(s, st) }); err != nil {
 			return nil, ErrKnown
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/node/internal/readiness"
 )
@@ -23,7 +23,7 @@ type leader struct {
 	store     *store.Store
 	group     *group.Group
 	clock     *group.ClockGuard
-	docs      *documents.Documents
+	docs      *keyring.Documents
 	deliverer *deliverer
 	pager     *pager.Pager
 	checker   *readiness.Checker

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/guard"
@@ -78,7 +77,7 @@ type Node struct {
 	// The components. Each guards its own state.
 	store    *store.Store
 	group    *group.Group
-	docs     *documents.Documents
+	docs     *keyring.Documents
 	roster   *endpoint.RosterTracker
 	keys     *keyring.Keyring
 	rotation *keyring.Rotation

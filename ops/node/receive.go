@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // receiver handles statements from peers. Any node may be asked; the leader verifies the statement,
@@ -280,7 +280,7 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 // commitDocumentOfPeer commits a document that another party has handed in, by line or envelope.
 func commitDocumentOfPeer(ctx context.Context, log *store.Store, g *group.Group, raw []byte) *group.Reply {
 	var err error
-	if log.View(func(s *ledger.State) { err = documents.CheckFromPeer(s, raw) }); err != nil {
+	if log.View(func(s *ledger.State) { err = keyring.CheckFromPeer(s, raw) }); err != nil {
 		return group.Refusal(err)
 	}
 	return g.Commit(ctx, &ledger.Command{Type: ledger.Document, Document: raw})

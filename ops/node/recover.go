@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/addresses"
 	"example.org/hotline/ops/node/internal/attention"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
@@ -89,7 +88,7 @@ func (r *recoverer) saveRecoveryRecord() error {
 }
 
 func (r *recoverer) loadKeys() (*keyring.Keyring, error) {
-	return loadCheckedKeys(r.cfg, &documents.Documents{Party: hotline.Party(r.cfg.Party), Folder: r.docs}, r.opt.Passphrase, false)
+	return loadCheckedKeys(r.cfg, &keyring.Documents{Party: hotline.Party(r.cfg.Party), Folder: r.docs}, r.opt.Passphrase, false)
 }
 
 // lostGeneration returns the generation that is being recovered. The newest directory may name the
@@ -334,7 +333,7 @@ func (r *recoverer) writeDataDir(dir string, record *recovery.Record, sources []
 	if err := b.writeTo(dir, raftServerByName(own, r.cfg.Node), r.log); err != nil {
 		return err
 	}
-	if err := documents.SaveSuspended(dir, own.Number, suspensions); err != nil {
+	if err := keyring.SaveSuspended(dir, own.Number, suspensions); err != nil {
 		return err
 	}
 	withAddresses := []string{r.cfg.Data}

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/attention"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/guard"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -166,7 +166,7 @@ func (r *recoverer) suspensionsIn(sources []*source, under ...*hotline.SignedDir
 	// A damaged log leaves only the node's cache, which knows neither the authority nor the day.
 	cached := map[string]time.Time{}
 	for _, s := range sources {
-		ids, written := documents.SavedSuspended(s.dir, r.log)
+		ids, written := keyring.SavedSuspended(s.dir, r.log)
 		for _, id := range ids {
 			cached[id] = written
 		}

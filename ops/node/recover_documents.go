@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 )
@@ -39,7 +39,7 @@ func importAcceptedDocuments(cfg *config.Config, s *ledger.State, copies ...stri
 	for _, c := range s.Conventions() {
 		accepted = append(accepted, c.Raw)
 	}
-	for _, newest := range documents.NewestDirectoriesInLedger(s) {
+	for _, newest := range keyring.NewestDirectoriesInLedger(s) {
 		for _, d := range s.Directories(newest.Party) {
 			accepted = append(accepted, d.Raw)
 		}

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/backups"
 	"example.org/hotline/ops/node/internal/desks"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/recovery"
 )
 
@@ -80,7 +80,7 @@ func isSameDir(a, b string) bool {
 
 // isDataDir reports whether a node has stored something in dir.
 func isDataDir(dir string) bool {
-	for _, name := range []string{"raft", "ledger", documents.CacheDir} {
+	for _, name := range []string{"raft", "ledger", keyring.CacheDir} {
 		if list, _ := os.ReadDir(filepath.Join(dir, name)); len(list) > 0 {
 			return true
 		}
@@ -124,7 +124,7 @@ func (r *recoverer) readSources(ctx context.Context, list []*source, o recovery.
 		}
 		if s.isData && s.fault != nil {
 			// The cache may still know a directory that has removed an officer.
-			_ = storeDocuments(r.cfg, filepath.Join(s.dir, documents.CacheDir))
+			_ = storeDocuments(r.cfg, filepath.Join(s.dir, keyring.CacheDir))
 		}
 	}
 	if err := r.importDocuments(o.Documents...); err != nil {

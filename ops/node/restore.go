@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/backups"
 	"example.org/hotline/ops/node/internal/desks"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/ceremony"
@@ -120,7 +119,7 @@ func restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 // openBackupForNode verifies a backup with the keys and documents of a node.
 func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string, passphrase []byte,
 	log *slog.Logger) (*openedBackup, error) {
-	k, err := loadCheckedKeys(cfg, &documents.Documents{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
+	k, err := loadCheckedKeys(cfg, &keyring.Documents{Party: hotline.Party(cfg.Party), Folder: docs}, passphrase, false)
 	if err != nil {
 		return nil, err
 	}

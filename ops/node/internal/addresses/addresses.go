@@ -27,8 +27,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/party/config"
 )
@@ -43,7 +43,7 @@ const (
 // AddressConfig is what a AddressBook needs.
 type AddressConfig struct {
 	Node     *config.Config // as at the start
-	Docs     *documents.Documents
+	Docs     *keyring.Documents
 	Group    *group.Group
 	Channels *page.Pager
 	Log      *slog.Logger

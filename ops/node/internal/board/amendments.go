@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/attention"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -87,7 +87,7 @@ func (x *amendments) isSignedByUs(c, before *hotline.SignedConvention) bool {
 	var replacedBy uint64
 	x.store.View(func(s *ledger.State) {
 		us = cmp.Or(before.Member(s.Self()), c.Member(s.Self()))
-		replacedBy = documents.RootReplacedBy(s)
+		replacedBy = keyring.RootReplacedBy(s)
 	})
 	st, err := hotline.Parse(c.Raw)
 	if err != nil || us == nil || replacedBy != 0 && replacedBy <= c.Version {

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/witness"
 )
@@ -17,7 +16,7 @@ type Exporter struct {
 	Store *store.Store
 	Heads *witness.HeadCache
 	Keys  *keyring.Keyring
-	Docs  *documents.Documents
+	Docs  *keyring.Documents
 	// CanSign fails if this node may not sign, or lacks part of its log.
 	CanSign    func() error
 	Checkpoint func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log

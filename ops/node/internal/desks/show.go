@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/keyring"
 )
 
@@ -42,7 +41,7 @@ func (rd *Reader) listDocuments(r *desk.DocumentsRequest, send sendFunc) error {
 	var directories [][]*hotline.SignedDirectory
 	rd.Store.View(func(s *ledger.State) {
 		versions = s.Conventions()
-		for _, d := range documents.NewestDirectoriesInLedger(s) {
+		for _, d := range keyring.NewestDirectoriesInLedger(s) {
 			if d.Number > have[d.Party] {
 				directories = append(directories, s.Directories(d.Party))
 			}

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 const (
@@ -33,7 +33,7 @@ const (
 // then call Load. It is safe for concurrent use.
 type Visitors struct {
 	Node    string
-	Docs    *documents.Documents
+	Docs    *keyring.Documents
 	Now     func() hotline.Time
 	Log     *slog.Logger
 	Reports func() []ready.Node // of the group's nodes

@@ -13,13 +13,13 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // RosterTracker holds the roster in force, and replaces it when the documents change.
 type RosterTracker struct {
-	Docs  *documents.Documents
-	Cache *documents.DocumentCache
+	Docs  *keyring.Documents
+	Cache *keyring.DocumentCache
 	// Changed is called after each change. It must not block.
 	Changed func()
 
@@ -39,7 +39,7 @@ type RosterTracker struct {
 // InstallInitialRoster puts the roster of the documents folder in force.
 func (t *RosterTracker) InstallInitialRoster(restoredFromBackup bool) {
 	t.restored = restoredFromBackup
-	r := NewRoster(t.Docs.Party, documents.NewestDirectoriesInFolder(t.Docs.Folder))
+	r := NewRoster(t.Docs.Party, keyring.NewestDirectoriesInFolder(t.Docs.Folder))
 	r.removeSuspendedOfficers(t.Cache.SuspendedKeyIDs(0, nil))
 	t.installRoster(r)
 }
@@ -159,7 +159,7 @@ func (t *RosterTracker) rebuildFromLedger() bool {
 	var suspended []string
 	var number, generation uint64 // both are 0 while the ledger has no directory of ours
 	t.Docs.Store.View(func(s *ledger.State) {
-		list, generation, closed = documents.NewestDirectoriesInLedger(s), s.Generation(),
+		list, generation, closed = keyring.NewestDirectoriesInLedger(s), s.Generation(),
 			partiesClosedByDeparture(s, t.Docs.Now())
 		if d := s.Directory(s.Self()); d != nil {
 			number, suspended = d.Number, t.Cache.SuspendedKeyIDs(d.Number, s.Suspensions())
@@ -168,7 +168,7 @@ func (t *RosterTracker) rebuildFromLedger() bool {
 	if number == 0 {
 		return false
 	}
-	for _, d := range documents.NewestDirectoriesInFolder(t.Docs.Folder) {
+	for _, d := range keyring.NewestDirectoriesInFolder(t.Docs.Folder) {
 		switch i := slices.IndexFunc(list, func(x *hotline.SignedDirectory) bool { return x.Party == d.Party }); {
 		case i < 0: // a party without a directory in the ledger gets the one from the folder
 			list = append(list, d)

@@ -34,15 +34,15 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/recovery"
 )
 
 // Heads collects the heads of our log that peers have proven, and decides whether the node may
 // sign. Set the fields from Docs to Count, and then call LoadRecoveryState.
 type Heads struct {
-	Docs  *documents.Documents
+	Docs  *keyring.Documents
 	Store *store.Store
 	Group *group.Group
 	Log   *slog.Logger

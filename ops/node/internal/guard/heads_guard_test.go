@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -125,9 +125,9 @@ func TestRecoveryRemembersWhoNamedNoHead(t *testing.T) {
 }
 
 // documentsOfTwo returns the documents of XA's node, in a convention with XB.
-func documentsOfTwo(s *store.Store) *documents.Documents {
+func documentsOfTwo(s *store.Store) *keyring.Documents {
 	convention := hotlinetest.Convention(hotlinetest.Terms("crisis"), hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1"))
-	return &documents.Documents{Party: "XA", Store: s, Folder: &ceremony.Documents{Conventions: []*hotline.SignedConvention{convention}}}
+	return &keyring.Documents{Party: "XA", Store: s, Folder: &ceremony.Documents{Conventions: []*hotline.SignedConvention{convention}}}
 }
 
 // Promise: a forged head is no answer to a restored node, because it may hide the true one. Waiting

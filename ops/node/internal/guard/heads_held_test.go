@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/nodetest"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
@@ -46,7 +46,7 @@ func TestOnlyAProvenFileAnswersForAPeer(t *testing.T) {
 		"our checkpoint":               {filepath.Join(export("XA", a.Log, same), "checkpoint"), true},
 		"a forged checkpoint of ours":  {filepath.Join(export("XA", b.Log, same), "checkpoint"), false},
 	} {
-		g := &Heads{Store: s, Docs: &documents.Documents{Party: "XA", Folder: folder, Store: s}}
+		g := &Heads{Store: s, Docs: &keyring.Documents{Party: "XA", Folder: folder, Store: s}}
 		if err := g.LoadRecoveryState(t.TempDir()); err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +80,7 @@ func TestTenderInAnExportIsOnlyItsSendersHead(t *testing.T) {
 	sender, receiver := hotlinetest.NewJournal(a, now), hotlinetest.NewJournal(b, now)
 	receiver.Receive(sender.Send(a.Text(now, "XB", "words"), now), now)
 	for party, want := range map[hotline.Party]bool{"XA": true, "XC": false} {
-		g := &Heads{Docs: &documents.Documents{Party: party}}
+		g := &Heads{Docs: &keyring.Documents{Party: party}}
 		head, err := g.headInEntry(nil, receiver.Entries[1])
 		if err != nil || (head != nil) != want {
 			t.Errorf("in XA's tender, %s finds the head %+v: %v", party, head, err)

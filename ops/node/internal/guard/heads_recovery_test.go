@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/nodetest"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -86,7 +86,7 @@ func secondGeneration(t *testing.T, closed *hotline.ClosedLog) *store.Store {
 // That peer refuses every statement of the new log.
 func TestHeadBeyondAClosedLogIsReported(t *testing.T) {
 	closed := &hotline.ClosedLog{Size: 5, Root: [32]byte{1}}
-	docs := &documents.Documents{Party: "XA", Store: secondGeneration(t, closed)}
+	docs := &keyring.Documents{Party: "XA", Store: secondGeneration(t, closed)}
 	for size, warns := range map[uint64]bool{4: false, 5: false, 6: true} {
 		head := recovery.Head{Generation: 1, Size: size, Root: closed.Root[:]}
 		g := &Heads{Docs: docs, newest: map[hotline.Party][]*provenHead{"XB": {{Head: head}}}}

@@ -30,7 +30,6 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -43,11 +42,11 @@ type Keyring struct {
 	Group *ceremony.Keyring
 	// Cheap is set if a key file had the cost of a test network at the start.
 	Cheap bool
-	docs  *documents.Documents
+	docs  *Documents
 }
 
 // Load opens the keys in dir.
-func Load(dir string, passphrase []byte, docs *documents.Documents) (*Keyring, error) {
+func Load(dir string, passphrase []byte, docs *Documents) (*Keyring, error) {
 	tls, err := keys.Load(filepath.Join(dir, ceremony.TLSKeyFile), keys.PurposeTLS, passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("tls key: %w", err)

@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -25,7 +24,7 @@ import (
 type Rotation struct {
 	Self  string // this node's name
 	Keys  *Keyring
-	Docs  *documents.Documents
+	Docs  *Documents
 	Store *store.Store
 	Group *group.Group
 	Log   *slog.Logger

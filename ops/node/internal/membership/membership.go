@@ -30,9 +30,9 @@ import (
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // probeTimeout limits the wait for other nodes of the group.
@@ -42,7 +42,7 @@ const probeTimeout = 3 * time.Second
 // as a non-voter, promotes it once it has caught up, and removes a node that has left.
 type Manager struct {
 	Self   string // this node's name
-	Docs   *documents.Documents
+	Docs   *keyring.Documents
 	Store  *store.Store
 	Group  *group.Group
 	Roster *endpoint.RosterTracker

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
+	"example.org/hotline/ops/node/internal/keyring"
 )
 
 // A node talks only to keys that it knows from a directory, and directories come through the
@@ -175,7 +175,7 @@ func (m *Manager) offerDirectory(ctx context.Context, peer hotline.Party, d *hot
 		return false // no need to log: the readiness check reports a line that is down
 	}
 	if a.Need != nil {
-		for _, raw := range documents.EncodedNewerThan(m.Store, a.Need.Convention, a.Need.Directory) {
+		for _, raw := range keyring.EncodedNewerThan(m.Store, a.Need.Convention, a.Need.Directory) {
 			if _, path, err = m.Line.AskAny(ctx, peer, path, false, &link.Question{Document: raw}); err != nil {
 				break
 			}

@@ -23,7 +23,6 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
@@ -93,7 +92,7 @@ func Run(t *testing.T, test func(*testing.T, *World)) {
 type Node struct {
 	Name   string
 	Store  *store.Store
-	Docs   *documents.Documents
+	Docs   *keyring.Documents
 	Roster *endpoint.RosterTracker
 	Group  *group.Group // only from World.Group
 	Line   *link.Line   // only from World.Group, or after Connect
@@ -116,8 +115,8 @@ func (w *World) newNode(p *hotlinetest.Party, name string) *Node {
 	Must(w.t, err)
 	w.t.Cleanup(func() { _ = s.Close() }) // a test may have closed it
 	n := &Node{Name: name, Store: s, world: w, party: p}
-	n.Docs = &documents.Documents{Party: p.Code, Folder: w.folder, Store: s, Now: Now}
-	n.Roster = &endpoint.RosterTracker{Docs: n.Docs, Cache: documents.OpenCache(dir, Log), Changed: func() {}}
+	n.Docs = &keyring.Documents{Party: p.Code, Folder: w.folder, Store: s, Now: Now}
+	n.Roster = &endpoint.RosterTracker{Docs: n.Docs, Cache: keyring.OpenCache(dir, Log), Changed: func() {}}
 	n.Roster.InstallInitialRoster(false)
 	return n
 }

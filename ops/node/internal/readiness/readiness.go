@@ -30,7 +30,7 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
-	"example.org/hotline/ops/node/internal/documents"
+	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/internal/reminder"
 	"example.org/hotline/ops/party/instrument"
 )
@@ -38,7 +38,7 @@ import (
 // Checker decides whether the party can warn and be warned.
 type Checker struct {
 	Node   string
-	Docs   *documents.Documents
+	Docs   *keyring.Documents
 	Store  *store.Store
 	Log    *slog.Logger
 	Now    func() hotline.Time
@@ -151,8 +151,8 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), untilUnplanned(s.Ladders(), f.Now)
 		f.SeatLadders = seatLadders(s)
 		f.Suspended = officerKeySuspensions(s)
-		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), documents.RootReplacedBy(s)
-		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
+		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), keyring.RootReplacedBy(s)
+		f.JoinsAt = keyring.JoinsAt(s, s.Self(), f.Now)
 		f.LeftAt = hotline.LeavesAt(s.Self(), s.Conventions(), f.Now)
 		for _, d := range s.Directories(s.Self()) {
 			f.OurDirectories = append(f.OurDirectories, &d.Directory)

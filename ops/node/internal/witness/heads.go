@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
 )
@@ -44,7 +43,7 @@ type HeadCache struct {
 	Collector *Collector
 	Group     *group.Group
 	Keys      *keyring.Keyring
-	Docs      *documents.Documents
+	Docs      *keyring.Documents
 
 	// refreshing is set by the one caller that is fetching a newer checkpoint, who closes it after.
 	refreshing atomic.Pointer[chan struct{}]

@@ -35,7 +35,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/documents"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
 )
@@ -52,7 +51,7 @@ const recordPause = time.Minute
 // Witness cosigns checkpoints of other parties' logs. The group commits each checkpoint before the
 // cosignature is sent, so no node of ours can later cosign a conflicting one.
 type Witness struct {
-	Docs    *documents.Documents
+	Docs    *keyring.Documents
 	Keys    *keyring.Keyring
 	Group   *group.Group
 	Store   *store.Store

@@ -1,10 +1,10 @@
-// Package documents tells a node which convention and directories apply. They have two sources: the
+// Package keyring tells a node which convention and directories apply. They have two sources: the
 // documents folder, read once at the start, and the ledger, which takes over as it fills.
 //
 // A node copies accepted documents and suspensions to its data directory. After a start, its ledger
 // is not up to date until the group has a leader. But to elect one, the node must already know the
 // other nodes from the newest directory.
-package documents
+package keyring
 
 import (
 	"bytes"
