@@ -13,11 +13,11 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
-	"example.org/hotline/ops/node/internal/deputy"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/filestore"
 	"example.org/hotline/ops/node/internal/gateway"
 	"example.org/hotline/ops/node/internal/guard"
+	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -31,7 +31,7 @@ type peerServices struct {
 	prover    prover
 	receiver  receiver
 	deliverer deliverer
-	carrier   deputy.Carrier
+	carrier   membership.Carrier
 	envelopes envelopes
 	relay     relay
 	recorder  relayRecorder
@@ -73,7 +73,7 @@ func (n *Node) wirePeers() {
 	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group, maySign: n.heads.MaySign,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
-	p.carrier = deputy.Carrier{Group: n.group, Line: p.line, Roster: n.roster, Log: n.log, MaySign: n.heads.MaySign,
+	p.carrier = membership.Carrier{Group: n.group, Line: p.line, Roster: n.roster, Log: n.log, MaySign: n.heads.MaySign,
 		CanCarry: n.local.poller.CanCarry}
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,

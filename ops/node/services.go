@@ -18,11 +18,11 @@ import (
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/backups"
 	"example.org/hotline/ops/node/internal/board"
-	"example.org/hotline/ops/node/internal/deputy"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/guard"
 	"example.org/hotline/ops/node/internal/heartbeat"
+	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/node/internal/readiness"
 	"example.org/hotline/ops/node/internal/record"
@@ -42,7 +42,7 @@ type localServices struct {
 	standIn   pager.StandIn
 	addresses *addresses.AddressBook
 	heartbeat heartbeat.Heartbeat
-	handOver  deputy.HandOver
+	handOver  membership.HandOver
 	board     *board.Board
 	sensors   sensors.Tailer
 	witness   witness.Witness
@@ -77,7 +77,7 @@ func (n *Node) openServices() (err error) {
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds})
 	n.local.heartbeat = heartbeat.Heartbeat{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
-	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,
+	n.local.handOver = membership.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,
 		Stuck: n.pulse.Stuck, Fit: n.isFitToLead, Disk: &n.pulse.Disk}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Clock: n.clock,
 		LacksLeader: n.lacksLeader, LacksClockQuorum: n.group.LacksClockQuorum, Loss: n.newLoss(),

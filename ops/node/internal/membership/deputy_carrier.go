@@ -1,4 +1,4 @@
-// Package deputy lets the other voting nodes of a group help a leader that runs but cannot do its
+// Package membership lets the other voting nodes of a group help a leader that runs but cannot do its
 // work, for example because its site has lost the uplink. Raft notices only a dead leader.
 //
 // If the leader cannot reach a peer, another node sends the request for it and brings the answer
@@ -7,7 +7,7 @@
 //
 // A leader hands its role to another node if it is stuck, has a slow disk, or cannot be dialled. It
 // does not do so when its pages fail, because a follower then sends them (package pager).
-package deputy
+package membership
 
 import (
 	"context"
