@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/node/internal/addresses"
+	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -23,9 +23,9 @@ func PagedOfficers(cfg *config.Config) ([]config.Officer, error) {
 	if docs, err := OpenDocuments(cfg); err == nil { // a test of the channels needs no documents
 		directories = docs.Of(hotline.Party(cfg.Party))
 	}
-	return addresses.SavedAddresses(cfg, directories)
+	return pager.SavedAddresses(cfg, directories)
 }
 
 // StrandedAddresses returns a warning for each change of SetAddresses that the renaming of a
 // channel may have undone. The node need not run.
-func StrandedAddresses(cfg *config.Config) []string { return addresses.StrandedAddresses(cfg) }
+func StrandedAddresses(cfg *config.Config) []string { return pager.StrandedAddresses(cfg) }

@@ -15,9 +15,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/ops/node/internal/addresses"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/keyring"
+	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
@@ -340,7 +340,7 @@ func (r *recoverer) writeDataDir(dir string, record *recovery.Record, sources []
 	for _, s := range sources {
 		withAddresses = append(withAddresses, s.dir)
 	}
-	if err := addresses.GatherAddresses(dir, withAddresses); err != nil {
+	if err := pager.GatherAddresses(dir, withAddresses); err != nil {
 		return err
 	}
 	if log != nil {

@@ -14,14 +14,12 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/node/internal/addresses"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/backups"
 	"example.org/hotline/ops/node/internal/board"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/guard"
-	"example.org/hotline/ops/node/internal/heartbeat"
 	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/node/internal/readiness"
@@ -40,8 +38,8 @@ type localServices struct {
 	reloading sync.Mutex // held while the channels are replaced
 	pager     *pager.Pager
 	standIn   pager.StandIn
-	addresses *addresses.AddressBook
-	heartbeat heartbeat.Heartbeat
+	addresses *pager.AddressBook
+	heartbeat pager.Heartbeat
 	handOver  membership.HandOver
 	board     *board.Board
 	sensors   sensors.Tailer
@@ -60,7 +58,7 @@ type localServices struct {
 // openServices wires the services. The store, the line and the Raft member must be open.
 func (n *Node) openServices() (err error) {
 	m := n.metrics
-	n.local.addresses, err = addresses.OpenAddressBook(addresses.AddressConfig{Node: n.cfg, Docs: n.docs, Group: n.group,
+	n.local.addresses, err = pager.OpenAddressBook(pager.AddressConfig{Node: n.cfg, Docs: n.docs, Group: n.group,
 		Channels: n.local.channels, Log: n.log,
 		Replaced: func(channel, officer string) { n.local.pager.RecordTest(channel, officer, true) }})
 	if err != nil {
@@ -75,7 +73,7 @@ func (n *Node) openServices() (err error) {
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Shared:   func() attention.Shared { return n.local.board.Shared() },
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds})
-	n.local.heartbeat = heartbeat.Heartbeat{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
+	n.local.heartbeat = pager.Heartbeat{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
 	n.local.handOver = membership.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,
 		Stuck: n.pulse.Stuck, Fit: n.isFitToLead, Disk: &n.pulse.Disk}

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/merge"
 	"example.org/hotline/ops/node/page"
 )
 
@@ -70,7 +69,7 @@ func (pg *Pager) logDuePage(e *ledger.Effect) {
 // that the log shows each intent and outcome.
 type loggedPages struct {
 	*Pager
-	merge merge.MergedPages
+	merge MergedPages
 }
 
 func (s *loggedPages) open(now hotline.Time) []ledger.Paging { return s.openPages(now) }
@@ -84,7 +83,7 @@ func (s *loggedPages) describe(p *ledger.Paging) *openPage {
 }
 
 func (s *loggedPages) names(p *ledger.Paging) pageNames {
-	return pageNames{own: rungName(p), audience: merge.MergeAudience(p), merged: s.merge.IsMerged(p)}
+	return pageNames{own: rungName(p), audience: MergeAudience(p), merged: s.merge.IsMerged(p)}
 }
 
 func rungName(p *ledger.Paging) string { return hex.EncodeToString(p.Key[:]) }

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/group"
-	"example.org/hotline/ops/node/internal/merge"
 )
 
 // This file derives the pages that a leader without faults would have sent by now. They follow from
@@ -128,7 +127,7 @@ func openRungs(s *ledger.State, now hotline.Time) (list []openRung) {
 // rungSchedule runs the leader's rules for floods over the open rungs, as if every page were
 // delivered at once. The zero value is ready to use.
 type rungSchedule struct {
-	merge merge.MergedPages
+	merge MergedPages
 	begun map[uint64]*need // by the index of the page's Due entry
 }
 
@@ -172,10 +171,10 @@ func (r *openRung) nextStep(last *need) ledger.Paging {
 func (s *rungSchedule) begin(r *openRung, p ledger.Paging, now hotline.Time,
 	describe func(*ledger.Paging, int) *openPage) {
 	// The leader names the audience after the officers in its log, and the rota may have moved on.
-	own, audiences := rungName(&p), []string{merge.MergeAudience(&p), merge.MergeAudience(&r.logged)}
+	own, audiences := rungName(&p), []string{MergeAudience(&p), MergeAudience(&r.logged)}
 	n := &need{id: own, own: own, urgent: urgencyOf(&p.Page).IsUrgent()}
 	if s.merge.IsMerged(&p) {
-		n.names, n.due, n.pace = append(audiences, own), now, merge.MergePause
+		n.names, n.due, n.pace = append(audiences, own), now, MergePause
 		for _, other := range s.begun {
 			if other != nil && other.names[0] == audiences[0] {
 				other.replaced = true

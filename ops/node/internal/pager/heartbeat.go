@@ -1,4 +1,4 @@
-// Package heartbeat tells an outside service, again and again, that the group can commit and wake
+// Package pager tells an outside service, again and again, that the group can commit and wake
 // somebody. The service raises the alarm when that stops, which a dead group cannot do itself.
 //
 // Nothing here may depend on lines, peers or readiness findings: another party must not be able to
@@ -7,7 +7,7 @@
 // For the same reason a missed call fails its attempt but not the channel: a peer's FLASH to a
 // sleeper would stop the heartbeat. Each beat follows a Raft barrier, which proves a quorum of
 // disks and adds nothing to the log.
-package heartbeat
+package pager
 
 import (
 	"context"

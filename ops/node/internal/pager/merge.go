@@ -1,9 +1,9 @@
-// Package merge decides which pages go out when many duties towards one party are open. People who
+// Package pager decides which pages go out when many duties towards one party are open. People who
 // get a page a second cannot find the one from another party among them.
 //
 // A page that is merged into another is never started, so the log holds no intent and no result for
 // it: the record lists exactly the messages that were sent (SPEC §6.10).
-package merge
+package pager
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-// Package addresses keeps the officers' addresses and languages that were set while the group ran.
+// Package pager keeps the officers' addresses and languages that were set while the group ran.
 // They take the place of the [[officer]] tables of each node's configuration.
 //
 // The nodes pass them to each other directly, and the newest setting wins. They are in no directory
@@ -6,7 +6,7 @@
 //
 // Older nodes could not read them in the ledger's state. An exchange starts when the digests in the
 // nodes' readiness reports differ.
-package addresses
+package pager
 
 import (
 	"cmp"
