@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
-	"example.org/hotline/ops/node/internal/reminder"
+	"example.org/hotline/ops/node/internal/readiness"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -178,7 +178,7 @@ func (m *metrics) registerGauges(n *Node) {
 		return boolGauge(n.Healthy() == nil)
 	})
 	gauge("alarms", "Alarms in the status of this node, except another party's wrong clock.", func() float64 {
-		return float64(len(slices.DeleteFunc(slices.Clone(n.Ready().Findings), reminder.PagesNobody)))
+		return float64(len(slices.DeleteFunc(slices.Clone(n.Ready().Findings), readiness.PagesNobody)))
 	})
 	gauge("leader", "1 while this node leads its group.", func() float64 {
 		return boolGauge(n.group.IsLeader())

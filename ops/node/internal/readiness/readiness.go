@@ -31,7 +31,6 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/keyring"
-	"example.org/hotline/ops/node/internal/reminder"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -56,7 +55,7 @@ type Checker struct {
 	Advice     func() []string // returns advice that only this node can give
 	Instrument string          // see config.Config
 
-	Technicians reminder.Reminder
+	Technicians Reminder
 
 	lists contactAndNetworkLists
 	// heldBack is the newest amendment that was refused because some of our nodes do not support

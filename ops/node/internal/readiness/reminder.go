@@ -1,10 +1,10 @@
-// Package reminder decides when to page the technicians about readiness findings. It pages
+// Package readiness decides when to page the technicians about readiness findings. It pages
 // sparingly, because people who are paged for every restart, or every minute for the same fault,
 // switch the channel off.
 //
 // Findings page from every node, since there may be no leader. A node stands down only when another
 // reports that it has woken a technician.
-package reminder
+package readiness
 
 import (
 	"cmp"
