@@ -23,7 +23,6 @@ import (
 	"example.org/hotline/ops/node/internal/membership"
 	"example.org/hotline/ops/node/internal/pager"
 	"example.org/hotline/ops/node/internal/readiness"
-	"example.org/hotline/ops/node/internal/record"
 	"example.org/hotline/ops/node/internal/sensors"
 	"example.org/hotline/ops/node/internal/witness"
 	"example.org/hotline/ops/node/page"
@@ -46,7 +45,7 @@ type localServices struct {
 	witness   witness.Witness
 	collector witness.Collector
 	cosigned  witness.HeadCache
-	record    record.PublicRecord
+	record    witness.PublicRecord
 	backups   *backups.Monitor
 	verifier  guard.Verifier
 	scrubber  guard.Scrubber
@@ -98,7 +97,7 @@ func (n *Node) openServices() (err error) {
 	if err := n.local.sensors.Start(n.startGoroutine); err != nil {
 		return err
 	}
-	n.local.record = record.PublicRecord{Store: n.store, Log: n.log, Newest: n.local.cosigned.Newest, Requests: m.record}
+	n.local.record = witness.PublicRecord{Store: n.store, Log: n.log, Newest: n.local.cosigned.Newest, Requests: m.record}
 	return n.local.record.Start(n.cfg.Record.Listen)
 }
 

@@ -1,4 +1,4 @@
-package record
+package witness
 
 import (
 	"net/http"
@@ -11,12 +11,11 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/ops/node/internal/nodetest"
-	"example.org/hotline/ops/node/internal/witness"
 )
 
 // Promise: the checkpoint is served as it is, and entries are never served.
 func TestServesTheCheckpointButNoEntries(t *testing.T) {
-	s := &PublicRecord{Newest: func() *witness.Head { return &witness.Head{Note: []byte("a note")} },
+	s := &PublicRecord{Newest: func() *Head { return &Head{Note: []byte("a note")} },
 		Requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "requests"}, []string{"what"}),
 		limiter:  rate.NewLimiter(rate.Inf, 0)}
 	for path, want := range map[string]int{"/checkpoint": http.StatusOK, "/checkpoint?x": http.StatusNotFound,
@@ -33,8 +32,8 @@ func TestServesTheCheckpointButNoEntries(t *testing.T) {
 // The addresses without an origin keep working.
 func TestOnlyTilesBelowTheOriginAreKeptForEver(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
-		head := &witness.Head{Note: []byte("a note"), Checkpoint: tlog.Checkpoint{Origin: tlog.Origin("XA", 2), Size: 2}}
-		s := &PublicRecord{Store: w.Alone().Store, Newest: func() *witness.Head { return head },
+		head := &Head{Note: []byte("a note"), Checkpoint: tlog.Checkpoint{Origin: tlog.Origin("XA", 2), Size: 2}}
+		s := &PublicRecord{Store: w.Alone().Store, Newest: func() *Head { return head },
 			Requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "requests"}, []string{"what"}),
 			limiter:  rate.NewLimiter(rate.Inf, 0)}
 		for _, c := range []struct {

@@ -1,4 +1,4 @@
-// Package record serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
+// Package witness serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
 // anyone over HTTP (SPEC §7.9). It never serves entries.
 //
 // A recovery begins a new log, whose tiles have the same paths as those of the old one. So each
@@ -6,7 +6,7 @@
 // may be cached for ever.
 //
 // The service has its own TCP listener, so strangers take no slot from a peer or an officer.
-package record
+package witness
 
 import (
 	"context"
@@ -28,14 +28,13 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/node/internal/witness"
 )
 
 // PublicRecord is the HTTP server for checkpoints and hash tiles. Close may be called without Start.
 type PublicRecord struct {
 	Store    *store.Store
 	Log      *slog.Logger
-	Newest   func() *witness.Head // returns the newest cosigned checkpoint; nil until there is one
+	Newest   func() *Head // returns the newest cosigned checkpoint; nil until there is one
 	Requests *prometheus.CounterVec
 
 	server *http.Server
