@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/node/page/internal/contain"
 )
 
 // Limits on the attempts to deliver a page.
@@ -275,7 +274,7 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, releaseSlo
 	p.wg.Go(func() {
 		defer releaseSlot()
 		defer cancel()
-		answer <- contain.ContainPanic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
+		answer <- ContainPanic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
 	})
 	var err error
 	select {

@@ -1,7 +1,7 @@
-// Package contain turns a panic in a page channel into an error. Channels parse untrusted answers
+// Package page turns a panic in a page channel into an error. Channels parse untrusted answers
 // with large libraries. If a bug in one crashed the node, every other node would try to send the
 // same page, and crash too.
-package contain
+package page
 
 import (
 	"fmt"

@@ -1,10 +1,10 @@
-// Package call rings a telephone through a SIP exchange (RFC 3261), and plays a tone to whoever
+// Package page rings a telephone through a SIP exchange (RFC 3261), and plays a tone to whoever
 // answers. Each call has its own connection. The node does not register, and takes no calls.
 //
 // Messages and transactions are sipgo's. Its transports and dialogs are not used: they dial any
 // host that a response names, give up after ten provisional responses, and leave a call open whose
 // answer crosses the CANCEL.
-package call
+package page
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package call
+package page
 
 import (
 	"context"

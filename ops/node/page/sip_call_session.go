@@ -1,4 +1,4 @@
-package call
+package page
 
 import (
 	"context"
@@ -17,8 +17,6 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
-
-	"example.org/hotline/ops/node/page/internal/contain"
 )
 
 const (
@@ -81,7 +79,7 @@ func (x *SIPExchange) dial(ctx context.Context, name string) (s *session, err er
 
 func (s *session) startReading() {
 	s.wg.Go(func() {
-		s.err = contain.ContainPanic(s.readLoop)
+		s.err = ContainPanic(s.readLoop)
 		close(s.ended)
 	})
 }
