@@ -202,7 +202,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
 	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go",
 		"../../ops/officer/prose/vote.go", "../../ops/officer/business/vote.go",
-		"../../ops/officer/prose/attendance.go", "../../ops/officer/sources/sources.go"}
+		"../../ops/officer/prose/attendance.go", "../../ops/officer/history/flood.go"}
 	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {

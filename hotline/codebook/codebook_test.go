@@ -105,7 +105,7 @@ func situationCodes(t *testing.T) map[string][]string {
 	codes := map[string][]string{
 		"role": constants(t, dir+"line.go", "Role"),
 		"turn": constants(t, dir+"line.go", "Turn"),
-		"said": constants(t, "../../ops/officer/answers/remarks.go", "RemarkKind"),
+		"said": constants(t, "../../ops/officer/history/answers_remarks.go", "RemarkKind"),
 		"by":   hotline.FactCodes["actor"][1:],       // the first is "not assessed"
 		"done": named(t, hotline.Request.String)[1:], // the last word tells the request to stop
 		"due":  {"first", "list"},

@@ -17,10 +17,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -166,7 +164,7 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 		}
 		for i := range a.Alarms {
 			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge && a.Alarms[i].Correction == nil {
-				a.Alarms[i].Added = sources.AddedSources(f, x)
+				a.Alarms[i].Added = history.AddedSources(f, x)
 				a.Alarms[i].Quoted = hotline.StrictestTLP(a.Alarms[i].Quoted, x.TLP)
 			}
 		}
@@ -294,7 +292,7 @@ func foldDraftedCorrections(tasks []view.Task, drafts []history.Draft) []view.Ta
 // the task of the first request, if one is left.
 func foldDraftedFloods(tasks []view.Task) (folded []view.Task) {
 	isOfFlood := func(t *view.Task) bool {
-		return t.Signer != "" && t.Parts == nil && sources.IsOfFlood(t.Header, t.Body)
+		return t.Signer != "" && t.Parts == nil && history.IsOfFlood(t.Header, t.Body)
 	}
 	for _, t := range tasks {
 		n := slices.IndexFunc(folded, func(x view.Task) bool {
@@ -357,7 +355,7 @@ func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, du
 	}
 	if h.Disposition != 0 && *h.Re != duty.Subject && duty.Case != nil && *h.Case == *duty.Case {
 		_, st, err := s.Conn.Find(ctx, duty.Subject.String())
-		return err == nil && *h.Re == policy.ToAnswer(h.Kind, st.ID, &st.Header)
+		return err == nil && *h.Re == history.ToAnswer(h.Kind, st.ID, &st.Header)
 	}
 	return *h.Re == duty.Subject
 }

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -24,7 +23,7 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 	links := casefile.Link(files, v.Self)
 	for _, c := range read {
 		v.Linked = links[c.File]
-		attacks, said := c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil), answers.LastAnswers(c.File, v.Self)
+		attacks, said := c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil), history.LastAnswers(c.File, v.Self)
 		for _, alike := range groupAlike(attacks) {
 			row := newAttackRow(c, v, owed[c.ID], alike)
 			addAnswers(&row, said, attacks, v.Self)
@@ -134,7 +133,7 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 
 // addAnswers gives a row what its states have last said, and the answers of states that have no
 // row in the case, such as those that we have asked for help. attacks are those of its case.
-func addAnswers(row *view.Attack, said []answers.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
+func addAnswers(row *view.Attack, said []history.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
 	isInRow := func(p hotline.Party) bool { return p == row.First.Other || slices.Contains(row.Victims, p) }
 	hasRow := func(p hotline.Party) bool {
 		return slices.ContainsFunc(attacks, func(a casefile.Attack) bool { return a.Peer(self) == p })

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -26,7 +25,7 @@ func (s *Reader) restOfCards(ctx context.Context, read []*history.Case) (ids, ro
 	incomplete = map[hotline.Time]bool{}
 	isRead := map[hotline.CaseID]bool{}
 	since, room := hotline.Time(hotline.LastTime), maxRequestCases
-	var topics []sources.FloodTopic
+	var topics []history.FloodTopic
 	var ofFloods []hotline.Time
 	for _, c := range read {
 		isRead[c.ID] = true
@@ -46,7 +45,7 @@ func (s *Reader) restOfCards(ctx context.Context, read []*history.Case) (ids, ro
 	since = max(1, since-hotline.Time(hotline.SkewMark/time.Millisecond))
 	from := since
 	if topics != nil {
-		from = max(1, since-sources.FloodSpan)
+		from = max(1, since-history.FloodSpan)
 	}
 	var others []desk.InboxItem
 	listed, isCut := 0, false

@@ -18,11 +18,9 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -181,7 +179,7 @@ func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.
 		case !form.CanReferTo(form.Of(hotline.KindRetract), &e.Record.Item, e.Ours):
 		case casefile.IsAlert(e.Header.Kind):
 			c.Retractable = append(c.Retractable, e)
-		case sources.IsSourceList(&e.Header, e.Body): // retracting its request takes it back too
+		case history.IsSourceList(&e.Header, e.Body): // retracting its request takes it back too
 			lists = append(lists, e)
 		default:
 			others = append(others, e)
@@ -304,7 +302,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 		if d := &c.Owed[n]; form.For(d.Class) != nil {
 			action := view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
 			if e := past.Find(d.Subject); e != nil && e.Statement != nil {
-				action.About = policy.ToAnswer(action.Form, e.ID, &e.Statement.Header)
+				action.About = history.ToAnswer(action.Form, e.ID, &e.Statement.Header)
 			}
 			if form.IsFollowUp(action.Form) && c.File.IsOver(d.Subject) {
 				action.Form = hotline.KindFinal // which also does for the other reports

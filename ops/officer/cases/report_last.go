@@ -6,8 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -52,7 +52,7 @@ func lastSaid(f *casefile.File, self hotline.Party) []*casefile.Statement {
 	for _, x := range newest {
 		isLast[x] = true
 	}
-	for _, last := range answers.LastAnswers(f, self) {
+	for _, last := range history.LastAnswers(f, self) {
 		isLast[last.Answer] = true
 		isLast[last.Message] = true
 	}

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // This file finds the cases that other rounds of a flood have opened.
@@ -19,20 +18,20 @@ import (
 const maxOtherActs = 64
 
 // topicOf returns the topic of a case, if we have opened it with a round.
-func topicOf(c *history.Case) (_ sources.FloodTopic, isRound bool) {
+func topicOf(c *history.Case) (_ history.FloodTopic, isRound bool) {
 	if c.File.Batch(c.Self).Issued == 0 {
-		return sources.FloodTopic{}, false
+		return history.FloodTopic{}, false
 	}
 	x := c.File.Opening()
-	return sources.FloodTopic{Status: x.Status, Title: history.TitleOf(x.Body)}, sources.IsRound(x.Body)
+	return history.FloodTopic{Status: x.Status, Title: history.TitleOf(x.Body)}, history.IsRound(x.Body)
 }
 
 // casesOnTopics returns the cases of those listed requests that are rounds on one of some topics.
 // isCut is set if it could not tell that of all.
-func (s *Reader) casesOnTopics(ctx context.Context, listed []desk.InboxItem, topics []sources.FloodTopic) (ids []hotline.CaseID, isCut bool) {
+func (s *Reader) casesOnTopics(ctx context.Context, listed []desk.InboxItem, topics []history.FloodTopic) (ids []hotline.CaseID, isCut bool) {
 	var acts [][]desk.InboxItem
 	for _, it := range listed {
-		if !slices.ContainsFunc(topics, func(t sources.FloodTopic) bool { return t.Status == it.Status }) {
+		if !slices.ContainsFunc(topics, func(t history.FloodTopic) bool { return t.Status == it.Status }) {
 			continue
 		}
 		isSameAct := func(act []desk.InboxItem) bool { return it.Issued != 0 && act[0].Issued == it.Issued }
@@ -57,7 +56,7 @@ func (s *Reader) casesOnTopics(ctx context.Context, listed []desk.InboxItem, top
 		return nil, true // the card says that it may be a part
 	}
 	for n, e := range requests {
-		if !sources.IsRound(e.Body) || !slices.Contains(topics, sources.FloodTopic{Status: e.Status, Title: history.TitleOf(e.Body)}) {
+		if !history.IsRound(e.Body) || !slices.Contains(topics, history.FloodTopic{Status: e.Status, Title: history.TitleOf(e.Body)}) {
 			continue
 		}
 		for _, it := range acts[n] {
@@ -68,15 +67,15 @@ func (s *Reader) casesOnTopics(ctx context.Context, listed []desk.InboxItem, top
 }
 
 // joinRounds returns the cases that were read, with those of rounds that are of the same floods.
-// began is as from [sources.Floods].
+// began is as from [history.Floods].
 func joinRounds(read, rounds []*history.Case, self hotline.Party) (all []*history.Case, began map[hotline.CaseID]hotline.Time) {
-	var opened []sources.OpenedCase
+	var opened []history.OpenedCase
 	for _, c := range slices.Concat(read, rounds) {
 		if topic, isRound := topicOf(c); isRound {
-			opened = append(opened, sources.OpenedCase{File: c.File, Body: c.File.Opening().Body, Title: topic.Title})
+			opened = append(opened, history.OpenedCase{File: c.File, Body: c.File.Opening().Body, Title: topic.Title})
 		}
 	}
-	began = sources.Floods(opened, self)
+	began = history.Floods(opened, self)
 	isApart := func(c *history.Case) bool {
 		return began[c.ID] == 0 || !slices.ContainsFunc(read, func(x *history.Case) bool { return began[x.ID] == began[c.ID] })
 	}

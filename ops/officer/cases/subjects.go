@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
 )
@@ -56,7 +55,7 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *form.Form, scan
 		}
 		v, st, err := s.Conn.Find(ctx, d.Subject.String())
 		if err == nil {
-			if request := policy.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
+			if request := history.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
 				v, _, err = s.Conn.Find(ctx, request.String())
 			}
 		}

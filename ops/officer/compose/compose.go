@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -45,7 +44,7 @@ func (s *Composer) Compose(in *form.Input) (*Message, error) {
 		FollowCase(m)
 	}
 	if labels := AllowedTLPLabels(m); int(in.TLP) > len(labels) {
-		return nil, fault.InvalidChoice(schema.TLP, policy.TLPWords[in.TLP-1], labels)
+		return nil, fault.InvalidChoice(schema.TLP, history.TLPWords[in.TLP-1], labels)
 	}
 	inherited := m.Status
 	if m.take(in); m.asked != nil && m.Status != inherited {
@@ -352,9 +351,9 @@ func FollowCase(m *Message) {
 // label of a detection, an assessment or a handover is that of its case, and can only be narrowed.
 func AllowedTLPLabels(m *Message) []string {
 	if m.Kind != hotline.KindDetection && m.Kind != hotline.KindAssessment && m.Kind != hotline.KindHandover {
-		return policy.TLPWords
+		return history.TLPWords
 	}
-	return policy.TLPWords[:hotline.StrictestTLP(m.TLP, hotline.TLPAmber)]
+	return history.TLPWords[:hotline.StrictestTLP(m.TLP, hotline.TLPAmber)]
 }
 
 // inheritStrictestTLP gives a message its default label, as far as it is known without the body.

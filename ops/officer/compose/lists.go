@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // A statement has room for only a sample of a flood's sources. The list of all follows as evidence,
@@ -36,7 +35,7 @@ func RetractedWith(m *Message) []*history.Entry {
 	if subject == nil {
 		return all
 	}
-	standing := slices.DeleteFunc(sources.FloodRequests(c.File, subject), c.File.Retracted)
+	standing := slices.DeleteFunc(history.FloodRequests(c.File, subject), c.File.Retracted)
 	if len(standing) != 1 || standing[0] != subject {
 		return all
 	}

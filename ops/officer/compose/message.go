@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/policy"
 )
 
 // Message holds the choices of an officer for a statement. Prepare adds the rest of the header.
@@ -295,7 +294,7 @@ func SplitByAddressees(m *Message) (list []*Message) {
 		}
 		return list
 	}
-	to, most := history.SortedParties(m.To), policy.AddresseeLimit(m.Kind, m.Case)
+	to, most := history.SortedParties(m.To), history.AddresseeLimit(m.Kind, m.Case)
 	if len(to) <= most {
 		return []*Message{m}
 	}

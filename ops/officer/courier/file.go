@@ -26,7 +26,6 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -70,7 +69,7 @@ func SendList(ctx context.Context, conn *group.Connection, text []byte) (*hotlin
 	if err := seal.SealFile(&sealed, bytes.NewReader(text), key); err != nil {
 		return nil, err
 	}
-	f := &hotline.File{Name: sources.ListFileName, Hash: sha256.Sum256(text), Size: uint64(len(text)),
+	f := &hotline.File{Name: history.ListFileName, Hash: sha256.Sum256(text), Size: uint64(len(text)),
 		Sealed: &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}}
 	return f, conn.UploadFile(ctx, bytes.NewReader(sealed.Bytes()), f.Sealed)
 }
@@ -159,7 +158,7 @@ func (s *Courier) saveFile(ctx context.Context, id, path string, marksLists bool
 	}
 
 	// Scripts find a list by its name alone.
-	saved.Marked = marksLists && f.Name == sources.ListFileName && saved.From != s.Party()
+	saved.Marked = marksLists && f.Name == history.ListFileName && saved.From != s.Party()
 	return saved, writeNewFile(path, func(to io.Writer) error {
 		if saved.Marked {
 			return s.writeMarkedList(ctx, to, sealed, st, f)

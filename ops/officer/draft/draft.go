@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // The ledger takes any report, and two desks may release at one instant. So the desks agree on an
@@ -114,7 +113,7 @@ func RetractsListOf(d, x *history.Draft) bool {
 func leavesWith(d, x *history.Draft) bool { return BelongsToCorrection(d, x) || RetractsListOf(d, x) }
 
 // IsDraftedList reports whether a draft is a list of sources.
-func IsDraftedList(d *history.Draft) bool { return sources.IsSourceList(&d.Statement.Header, d.Body) }
+func IsDraftedList(d *history.Draft) bool { return history.IsSourceList(&d.Statement.Header, d.Body) }
 
 // ListsOf returns the drafted lists that complete the sample in a statement.
 func ListsOf(id hotline.ID, all []history.Draft) (lists []*history.Draft) {
@@ -237,7 +236,7 @@ func WrittenAt(d *history.Draft) hotline.Time {
 // LoggedRowsOfDraft returns the rows of a draft that its author's desk has taken for lines of a log. A
 // draft does not say that. But a typed row with another state's secret would have made it strict.
 func LoggedRowsOfDraft(d *history.Draft) []hotline.TrafficRow {
-	if d.Statement.Header.TLP.MayPassOn() || sources.IsRound(d.Body) {
+	if d.Statement.Header.TLP.MayPassOn() || history.IsRound(d.Body) {
 		return history.TrafficOf(d.Body).Rows
 	}
 	return nil

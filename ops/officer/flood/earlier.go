@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // maxEarlierRequests limits the recent requests of ours among which a later round looks for its
@@ -174,7 +173,7 @@ func newEarlierCase(c *history.Case, request *history.Entry, suite uint64) *earl
 	state := request.To[0]
 	attack := c.File.Between(c.Self, state)
 	x := &earlierCase{Case: c, request: request}
-	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && !sources.HasReplyDeadline(attack)
+	x.needsRequest = attack.Says == hotline.TrafficEnded || suite >= hotline.Suite3 && !history.HasReplyDeadline(attack)
 	for _, e := range c.Entries {
 		said := c.File.Find(e.ID)
 		if said == nil || !c.File.Stands(said) {

@@ -4,14 +4,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/sources"
+	"example.org/hotline/ops/officer/history"
 )
 
 // NewerRound returns the newest round of a flood if it is newer than a sample, or else nil, and
 // says how many sources it has.
 func NewerRound(b *codebook.Book, f *casefile.File, sample hotline.ID) (x *casefile.Statement, size string) {
-	if x = sources.RoundAfter(f, f.Find(sample)); x == nil {
+	if x = history.RoundAfter(f, f.Find(sample)); x == nil {
 		return nil, ""
 	}
-	return x, sources.SourceCountText(b, hotline.TrafficOf(x.Body))
+	return x, history.SourceCountText(b, hotline.TrafficOf(x.Body))
 }

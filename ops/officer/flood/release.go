@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -41,7 +40,7 @@ func (r *Release) Drafts(l *Line) []*history.Draft { return r.drafts[l] }
 // if a table would not show all that is signed, as for a correction.
 func Together(st *hotline.Statement, body hotline.Body, all []history.Draft) (drafts []*history.Draft) {
 	h := &st.Header
-	if !sources.IsOfFlood(h, body) {
+	if !history.IsOfFlood(h, body) {
 		return nil
 	}
 	for i := range all {
@@ -51,7 +50,7 @@ func Together(st *hotline.Statement, body hotline.Body, all []history.Draft) (dr
 			continue
 		}
 		isRequest := x.Kind == hotline.KindInquiry
-		if isRequest && !sources.IsRound(d.Body) {
+		if isRequest && !history.IsRound(d.Body) {
 			continue
 		}
 		if len(x.To) != 1 || !isRequest && !isPlainList(d, all) {

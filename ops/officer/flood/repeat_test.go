@@ -24,7 +24,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -159,7 +158,7 @@ func (b *flooded) wantEachGot(kind hotline.Kind, when string) {
 		b.must(err)
 		list, err := os.ReadFile(saved.Path)
 		b.must(err)
-		if n := strings.Count(string(list), ","+networks[p]+"."); n != sourcesOfEach || saved.Name != sources.ListFileName {
+		if n := strings.Count(string(list), ","+networks[p]+"."); n != sourcesOfEach || saved.Name != history.ListFileName {
 			b.Errorf("%s: the list of %s has %d sources", when, p, n)
 		}
 	}

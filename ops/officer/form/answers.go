@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -339,7 +338,7 @@ func decodePrintedFile(file map[string]any) error {
 	if word, ok := file["tlp"].(string); ok {
 		var label hotline.TLP
 		if err := ParseTLPInto(Answers{schema.TLP: {word}}, &label); err != nil {
-			return fmt.Errorf("file.tlp: %q is not one of %s", word, strings.Join(policy.TLPWords, ", "))
+			return fmt.Errorf("file.tlp: %q is not one of %s", word, strings.Join(history.TLPWords, ", "))
 		}
 		file["tlp"] = label
 	}

@@ -24,7 +24,6 @@ import (
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -354,7 +353,7 @@ func (in *Input) fillDecisionAnswers(c *hotline.SignedConvention, a Answers) err
 // ParseTLPInto sets label to the one among the answers, if there is one.
 func ParseTLPInto(a Answers, label *hotline.TLP) error {
 	word := Answers{schema.TLP: {strings.TrimPrefix(strings.ToUpper(a.Text(schema.TLP)), "TLP:")}}
-	return ParseCodeInto(word, schema.TLP, policy.TLPWords, label)
+	return ParseCodeInto(word, schema.TLP, history.TLPWords, label)
 }
 
 // findInvalidAnswer finds the field responsible for an invalid body: one without which the body is

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
@@ -89,7 +88,7 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 			a.Status = status
 		}
 	}
-	a.label = hotline.StrictestTLP(read.Label, policy.HitLabel(h))
+	a.label = hotline.StrictestTLP(read.Label, history.HitLabel(h))
 	if unsure {
 		a.Act, a.Unsure, a.OnUs, a.ByUs = 0, true, false, false
 	}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/ends"
@@ -55,7 +54,7 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	if earlier, ok := g.Body.(*hotline.Admission); ok && g.Kind == hotline.KindAdmission && g.Subject.Header.From == s.Party() {
 		question, _ := prose.QuestionIn(earlier)
 		a[schema.Adviser], a[schema.Text] = []string{string(earlier.Adviser)}, []string{question}
-		a[schema.Withhold] = admissions.WithheldFromAdviser(s.From.Case.File, s.Party(), earlier.Adviser)
+		a[schema.Withhold] = history.WithheldFromAdviser(s.From.Case.File, s.Party(), earlier.Adviser)
 		setUnlessEmpty(a, schema.Language, earlier.Language)
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {

@@ -26,7 +26,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // Entry is an accepted statement of a case.
@@ -131,7 +130,7 @@ func (c *Case) Ours(kinds ...hotline.Kind) (list []*Entry) {
 // ListsOf returns our standing lists of sources that complete the sample in a statement.
 func (c *Case) ListsOf(id hotline.ID) []*Entry {
 	return slices.DeleteFunc(c.Ours(hotline.KindEvidence), func(e *Entry) bool {
-		return e.Statement == nil || !sources.IsSourceList(&e.Statement.Header, e.Body) || *e.Re != id
+		return e.Statement == nil || !IsSourceList(&e.Statement.Header, e.Body) || *e.Re != id
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer/policy"
 )
 
 // Label returns the label that binds whoever builds on a statement, or zero. On a statement that
@@ -20,7 +19,7 @@ func (e *Entry) Label() (label hotline.TLP) {
 		label = own
 	}
 	if d, ok := e.Body.(*hotline.Detection); ok {
-		label = hotline.StrictestTLP(label, policy.HitLabel(d.Hit))
+		label = hotline.StrictestTLP(label, HitLabel(d.Hit))
 	}
 	return label
 }
@@ -37,13 +36,13 @@ func (c *Case) Label() hotline.TLP {
 			return e.Label()
 		}
 	}
-	return policy.HitLabel(c.Hit)
+	return HitLabel(c.Hit)
 }
 
 // SourceLabel returns the strictest label of the material behind a new statement: its case, its
 // hit, and the statement that it refers to. Both may be nil. Zero means that none has a label.
 func (c *Case) SourceLabel(hit *hotline.Hit, re *Entry) hotline.TLP {
-	return hotline.StrictestTLP(c.Label(), policy.HitLabel(hit), re.Label())
+	return hotline.StrictestTLP(c.Label(), HitLabel(hit), re.Label())
 }
 
 // StrictestLabel returns the label of whatever speaks of the case as a whole, which is at least

@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/glean"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -141,7 +140,7 @@ func (k *Known) provenance() map[string]*provenance {
 	}
 
 	for i := range k.Hits {
-		all.see(valuesOfHit(&k.Hits[i]), policy.HitLabel(&k.Hits[i]))
+		all.see(valuesOfHit(&k.Hits[i]), HitLabel(&k.Hits[i]))
 	}
 	if k.Detection != nil {
 		// The other party may have seen the same second, and must not make our warning strict.

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // Assessments returns our NOTIFIABLE assessments that can be read, the newest first.
@@ -158,7 +157,7 @@ func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 			continue
 		}
 		saysWhatGoesOn := e.Kind == hotline.KindInquiry || c.File.Find(e.ID).Says() == hotline.TrafficContinues
-		seen := sources.LastTraffic(c.File, c.File.Find(e.ID))
+		seen := LastTraffic(c.File, c.File.Find(e.ID))
 		newest = max(newest, seen)
 		switch {
 		case sent.Omitted > 0 && seen < newest && c.isRound(e): // the correction of an earlier round
@@ -178,13 +177,13 @@ func LastSentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
 // Rounds returns those of our statements that are rounds of a flood, the newest traffic last.
 func (c *Case) Rounds(all []*Entry) []*Entry {
 	rounds := slices.DeleteFunc(slices.Clone(all), func(e *Entry) bool { return !c.isRound(e) })
-	seen := func(e *Entry) hotline.Time { return sources.LastTraffic(c.File, c.File.Find(e.ID)) }
+	seen := func(e *Entry) hotline.Time { return LastTraffic(c.File, c.File.Find(e.ID)) }
 	slices.SortStableFunc(rounds, func(a, b *Entry) int { return cmp.Compare(seen(a), seen(b)) })
 	return rounds
 }
 
 // isRound also knows a round that a correction has said again in other words, by its list.
-func (c *Case) isRound(e *Entry) bool { return sources.IsRound(e.Body) || len(c.ListsOf(e.ID)) > 0 }
+func (c *Case) isRound(e *Entry) bool { return IsRound(e.Body) || len(c.ListsOf(e.ID)) > 0 }
 
 func withoutTakenBack(c *Case, t hotline.Traffic) hotline.Traffic {
 	for _, l := range c.Addresses() {

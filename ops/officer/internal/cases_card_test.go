@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/sources"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -122,7 +122,7 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	}
 }
 
-var listBody = &hotline.Evidence{File: &hotline.File{Name: sources.ListFileName, Sealed: new(hotline.SealedFile)}}
+var listBody = &hotline.Evidence{File: &hotline.File{Name: history.ListFileName, Sealed: new(hotline.SealedFile)}}
 
 // Promise: a request counts as a sample only while a list of its own author stands for it.
 func TestSampleNamesItsList(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/sources"
+	"example.org/hotline/ops/officer/history"
 )
 
 // Promise: nothing is called new beside a sample, whose list may have had it, or may have more.
@@ -26,7 +26,7 @@ func TestSampleHasNothingNew(t *testing.T) {
 		more := d.say("XB", "XA", hotline.KindInformation, &hotline.Information{Text: "More.", Traffic: second}, inCaseOf(q))
 		f, err := d.session.Reader().FileOfCase(t.Context(), *q.InCase())
 		d.must(err)
-		if got := sources.AddedSources(f, f.Find(more.ID)); !slices.Equal(got, c.want) {
+		if got := history.AddedSources(f, f.Find(more.ID)); !slices.Equal(got, c.want) {
 			t.Errorf("%+v: new are %v", c, got)
 		}
 	}

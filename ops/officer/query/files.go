@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/sources"
+	"example.org/hotline/ops/officer/history"
 )
 
 // IsFileRetracted reports whether its author has retracted the statement that names a file, or the
@@ -19,9 +19,9 @@ func (s *Log) IsFileRetracted(ctx context.Context, st *hotline.Statement) (bool,
 		return false, err
 	}
 	h, e := &st.Header, c.Find(st.ID)
-	if e != nil && sources.IsSourceList(h, e.Body) {
+	if e != nil && history.IsSourceList(h, e.Body) {
 		sample := c.File.Find(*h.Re)
-		isTakenBack := sample != nil && sample.From == h.From && sources.IsTakenBack(c.File, sample)
+		isTakenBack := sample != nil && sample.From == h.From && history.IsTakenBack(c.File, sample)
 		if isTakenBack || c.File.Retraction(h.From, *h.Re) != nil {
 			return true, nil
 		}

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/sensor"
 )
@@ -152,7 +151,7 @@ type tlpBySourceAddress map[string]hotline.TLP
 
 func (l tlpBySourceAddress) recordHitTLP(h *hotline.Hit) {
 	if isFromThreatReport(h) {
-		label := policy.HitLabel(h)
+		label := history.HitLabel(h)
 		for _, address := range h.From {
 			l[address] = hotline.StrictestTLP(l[address], label)
 		}
@@ -165,13 +164,13 @@ func (l tlpBySourceAddress) applyStrictestTLP(h *hotline.Hit) {
 	if !isFromThreatReport(h) {
 		return
 	}
-	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
+	own := cmp.Or(history.HitLabel(h), hotline.TLPAmber)
 	label := own
 	for _, address := range h.From {
 		label = hotline.StrictestTLP(label, l[address])
 	}
 	if label != own {
-		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
+		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, history.StricterNote+label.String())
 		if len(h.Notes) > hotline.MaxHitNotes {
 			// Re-encode the observations to free a note if possible; dropped ones are counted as
 			// omitted.

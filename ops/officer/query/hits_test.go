@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/policy"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -15,8 +15,8 @@ func TestAnyTeamsLabelTightensAReport(t *testing.T) {
 		from := []string{"198.51.100.77"}
 		hits := []hotline.Hit{{Source: source, From: from, Signatures: []string{"TLP:RED scanner"}},
 			{Source: "stix", From: from, Signatures: []string{"TLP:GREEN scanner"}}}
-		if tightenTLPByAddress(hits); policy.HitLabel(&hits[1]) != hotline.TLPRed {
-			t.Errorf("beside a RED hit of %s, the label is %v", source, policy.HitLabel(&hits[1]))
+		if tightenTLPByAddress(hits); history.HitLabel(&hits[1]) != hotline.TLPRed {
+			t.Errorf("beside a RED hit of %s, the label is %v", source, history.HitLabel(&hits[1]))
 		}
 	}
 }

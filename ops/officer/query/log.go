@@ -19,7 +19,6 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/options"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 )
@@ -46,13 +45,13 @@ func (s *Log) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.Sta
 
 func (s *Log) openBody(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (hotline.Body, error) {
 	body, err := history.OpenBody(st, v.Body, v.Blind)
-	options.CacheVotingOptions(st, body)
-	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.CachedVotingOptions(st.Header.Re) == nil {
+	history.CacheVotingOptions(st, body)
+	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && history.CachedVotingOptions(st.Header.Re) == nil {
 		if of, asked, err := s.Conn.Find(ctx, st.Header.Re.String()); err == nil {
 			// If the question cannot be opened, the position is shown with only the option's
 			// number.
 			asks, _ := history.OpenBody(asked, of.Body, of.Blind)
-			options.CacheVotingOptions(asked, asks)
+			history.CacheVotingOptions(asked, asks)
 		}
 	}
 	return body, err

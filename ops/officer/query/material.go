@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -200,7 +199,7 @@ func (s *Gatherer) readSubject(ctx context.Context, k hotline.Kind, name string)
 	}
 	v, st, body, err := read(ctx, form.StripPartyPrefix(name))
 	if st != nil && st.Header.From == s.Party() {
-		if request := policy.ToAnswer(k, st.ID, &st.Header); request != st.ID {
+		if request := history.ToAnswer(k, st.ID, &st.Header); request != st.ID {
 			v, st, body, err = s.Read(ctx, request.String())
 		}
 	}

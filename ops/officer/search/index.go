@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -68,7 +68,7 @@ func (x *Index) Find(q Query, skip, limit int, notebooks ...view.Notebook) *view
 		if r.Unreadable {
 			found.Unreadable++
 		}
-		if hasAddress && r.Kind == hotline.KindEvidence && slices.Contains(strings.Split(r.Text, "\n"), sources.ListFileName) {
+		if hasAddress && r.Kind == hotline.KindEvidence && slices.Contains(strings.Split(r.Text, "\n"), history.ListFileName) {
 			found.Lists++
 		}
 	}

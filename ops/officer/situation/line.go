@@ -7,9 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -159,13 +157,13 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 		return x.Body == nil || labelOf(x.TLP) < label
 	})
 	c.Partial = len(lists) < len(a.Lists)
-	if newest := sources.NewestRound(f, lists); newest != nil {
-		c.Count, c.Pairs = sources.SourceCount(history.TrafficOf(newest.Body))
-		first := slices.MinFunc(sources.Rounds(f, lists),
+	if newest := history.NewestRound(f, lists); newest != nil {
+		c.Count, c.Pairs = history.SourceCount(history.TrafficOf(newest.Body))
+		first := slices.MinFunc(history.Rounds(f, lists),
 			func(x, y *casefile.Statement) int {
-				return cmp.Compare(sources.LastTraffic(f, x), sources.LastTraffic(f, y))
+				return cmp.Compare(history.LastTraffic(f, x), history.LastTraffic(f, y))
 			})
-		if count, _ := sources.SourceCount(history.TrafficOf(first.Body)); count != c.Count {
+		if count, _ := history.SourceCount(history.TrafficOf(first.Body)); count != c.Count {
 			c.First = count
 		}
 		return c
@@ -176,7 +174,7 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 			named[source] = true
 		}
 		if t := history.TrafficOf(x.Body); t.Omitted > 0 {
-			count, arePairs := sources.SourceCount(t)
+			count, arePairs := history.SourceCount(t)
 			c.Count, c.Pairs = max(c.Count, count), arePairs
 		}
 	}
@@ -207,7 +205,7 @@ func (s *Situation) addDeadlines(l *Line) {
 		case d.Class != hotline.DutyAwait || subject == nil:
 		case subject == l.Attack.Began:
 			x.Of = "first"
-		case answers.IsList(subject):
+		case history.IsList(subject):
 			x.Of = "list"
 		}
 		l.Deadlines = append(l.Deadlines, x)

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -85,11 +84,11 @@ func (x *Saying) At() hotline.Time { return cmp.Or(x.Statement, new(casefile.Sta
 
 // isMessage reports whether the saying only names a statement that passes no turn.
 func (x *Saying) isMessage() bool {
-	return x.Label == 0 && slices.Contains([]string{codeOther, codeCorrection, string(answers.NewerMessage)}, x.Code)
+	return x.Label == 0 && slices.Contains([]string{codeOther, codeCorrection, string(history.NewerMessage)}, x.Code)
 }
 
 func (x *Saying) isUrgentMessage() bool {
-	return x.Code == string(answers.NewerMessage) && x.Statement.Precedence <= hotline.Immediate
+	return x.Code == string(history.NewerMessage) && x.Statement.Precedence <= hotline.Immediate
 }
 
 // isRemark reports whether the saying tells that an earlier one may no longer hold.
@@ -142,14 +141,14 @@ func messageOf(f *casefile.File, st *casefile.Statement) Saying {
 		}
 	}
 	if st.Kind == hotline.KindText {
-		return Saying{Code: string(answers.NewerMessage), From: st.From, Statement: st}
+		return Saying{Code: string(history.NewerMessage), From: st.From, Statement: st}
 	}
 	return Saying{Code: codeOther, From: st.From, Statement: st}
 }
 
 // answersMatter reports whether a state's newest answer is about consultations or help. It stands
 // only with its request, or it would pass for the answer to a later one.
-func answersMatter(last *answers.LastAnswer) bool {
+func answersMatter(last *history.LastAnswer) bool {
 	return last.Answer != nil && last.Request != nil &&
 		(last.Request.Kind == hotline.KindConsult || last.Request.Kind == hotline.KindAssistanceRequest)
 }
@@ -194,19 +193,19 @@ func (s *Situation) addSayings(l *Line) {
 	}
 	for _, r := range l.remarks() {
 		x := Saying{Code: string(r.Kind), From: r.Party, Statement: r.About}
-		if r.Kind == answers.NewerMessage {
+		if r.Kind == history.NewerMessage {
 			x = messageOf(l.Row.File, r.About)
 		}
 		add(x)
 	}
 	// The row has none of our messages. Without this one, the next shift would read that we have
 	// said nothing, or would miss what we have told the state.
-	ours := answers.LastAnswerBetween(l.Row.File, self, l.State).Message
+	ours := history.LastAnswerBetween(l.Row.File, self, l.State).Message
 	if ours != nil && a.Holds(ours) && (ours.Kind == hotline.KindText || l.We == nil) {
 		add(messageOf(l.Row.File, ours))
 	}
 	keepUrgent := func(cell *[]Saying, from, to hotline.Party) { // a greeting must not hide a threat
-		urgent, count := answers.FreeMessages(l.Row.File, a, from, to)
+		urgent, count := history.FreeMessages(l.Row.File, a, from, to)
 		if urgent != nil {
 			add(messageOf(l.Row.File, urgent))
 		}
@@ -222,7 +221,7 @@ func (s *Situation) addSayings(l *Line) {
 func countOtherMessages(cell []Saying, count int) {
 	var last *Saying
 	for n := range cell {
-		if x := &cell[n]; x.Code == string(answers.NewerMessage) {
+		if x := &cell[n]; x.Code == string(history.NewerMessage) {
 			last, count = x, count-1
 		}
 	}
@@ -232,16 +231,16 @@ func countOtherMessages(cell []Saying, count int) {
 }
 
 // remarks returns those remarks on the line's row that belong into one of its cells.
-func (l *Line) remarks() []answers.Remark {
+func (l *Line) remarks() []history.Remark {
 	of := &l.Row.First
 	if l.Role == Victim && l.State != of.Victim {
 		of = l.Attack
 	}
-	all := answers.RemarksOn(of)
+	all := history.RemarksOn(of)
 	if !of.GoesOn() { // the end may rest on the answer that was retracted
-		all = append(all, answers.RetractedAnswers(of)...)
+		all = append(all, history.RetractedAnswers(of)...)
 	}
-	return slices.DeleteFunc(all, func(r answers.Remark) bool {
+	return slices.DeleteFunc(all, func(r history.Remark) bool {
 		isOursInFirst := r.Party == l.Attack.Peer(l.State) && l.Attack == of
 		return r.Party != l.State && !isOursInFirst
 	})

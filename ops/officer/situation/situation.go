@@ -22,7 +22,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer/answers"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -180,7 +180,7 @@ func newAttack(l *worklist.List, rows []*view.Attack) *Situation {
 	for _, a := range rows {
 		s.Cases = append(s.Cases, a.Cases...)
 		s.Precedence = min(s.Precedence, a.Precedence)
-		s.LifeAtRisk = s.LifeAtRisk || answers.IsLifeAtRisk(&a.First)
+		s.LifeAtRisk = s.LifeAtRisk || history.IsLifeAtRisk(&a.First)
 	}
 	s.Cases = seq.Unique(append(s.Cases, first.ID))
 	return s

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/policy"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -91,7 +91,7 @@ func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowV
 		last--
 	}
 	p.WriteRows(rows[:last]...)
-	if n, most := len(h.To), policy.AddresseeLimit(h.Kind, h.Case); n > most {
+	if n, most := len(h.To), history.AddresseeLimit(h.Kind, h.Case); n > most {
 		p.Line(p.Say("parts", "count", strconv.Itoa((n+most-1)/most), "most", strconv.Itoa(most)))
 	}
 	p.WriteRows(rows[last:]...)

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/business"
-	"example.org/hotline/ops/officer/policy"
+	"example.org/hotline/ops/officer/history"
 )
 
 // Agenda is what is open at an officer's desk.
@@ -149,5 +149,5 @@ func CompareDeadlines(a, b *Task) int {
 
 // FormSubject returns the statement that the task's form is about.
 func (t *Task) FormSubject() hotline.ID {
-	return policy.ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header)
+	return history.ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header)
 }

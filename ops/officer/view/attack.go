@@ -9,10 +9,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // Attack is the row of one attack, which every list shows. [Formatter.AttackText] words it.
@@ -29,7 +27,7 @@ type Attack struct {
 	TakenBack []string `json:",omitempty"`
 	// Answers holds the newest standing answer of each state in the row, and any later message. It
 	// is only shown; the turn follows from First.
-	Answers []answers.LastAnswer `json:"-"`
+	Answers []history.LastAnswer `json:"-"`
 	// Header and Body are those of the statement that names the case, or nil.
 	Header *hotline.Header
 	Body   hotline.Body
@@ -102,7 +100,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 		t.On = p.Text("console.victim-unnamed")
 		t.Route = p.Text("console.attack-route-unnamed", "from", t.From)
 	}
-	if answers.IsLifeAtRisk(&a.First) {
+	if history.IsLifeAtRisk(&a.First) {
 		t.Risk = p.Text("console.attack-risk")
 	}
 	t.Trail = p.trailText(&a.First)
@@ -119,7 +117,7 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	if x := &a.First; x.GoesOn() && x.Absence.IsAbsent() {
 		t.AskAgain = p.absenceText(x.Absence, x.Victim == self)
 		t.StepTexts = append(t.StepTexts, t.AskAgain)
-	} else if x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !sources.HasReplyDeadline(x) {
+	} else if x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !history.HasReplyDeadline(x) {
 		t.AskAgain = p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other))
 		t.StepTexts = append(t.StepTexts, t.AskAgain)
 	}

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -103,7 +102,7 @@ func followedBy(first, second string) string {
 }
 
 // answerLine tells an answer in a row with a label.
-func (p *Formatter) answerLine(last *answers.LastAnswer, label hotline.TLP) wordLine {
+func (p *Formatter) answerLine(last *history.LastAnswer, label hotline.TLP) wordLine {
 	x := last.Answer
 	isToConsult := last.Request != nil && last.Request.Kind == hotline.KindConsult
 	var parts []string
@@ -173,22 +172,22 @@ func (p *Formatter) trailText(a *casefile.Attack) string {
 // remarksOn returns the remarks for an attack's row, such as that an answer was retracted. lines
 // are those of the row.
 func (p *Formatter) remarksOn(a *casefile.Attack, lines []wordLine) (remarks []string) {
-	for _, r := range answers.RemarksOn(a) {
+	for _, r := range history.RemarksOn(a) {
 		hasLine := slices.ContainsFunc(lines, func(l wordLine) bool { return l.Word == r.About })
-		if r.Kind != answers.NewerMessage || !hasLine {
+		if r.Kind != history.NewerMessage || !hasLine {
 			remarks = append(remarks, p.Text(remarkTexts[r.Kind], "party", p.PartyName(r.Party), "other", p.PartyName(a.Other)))
 		}
 	}
 	return remarks
 }
 
-var remarkTexts = map[answers.RemarkKind]codebook.Key{
-	answers.WarningRetracted: "console.stands-retracted",
-	answers.StopRetracted:    "console.attack-stop-retracted",
-	answers.AnswerRetracted:  "console.attack-answer-retracted",
-	answers.RequestCorrected: "console.attack-corrected",
-	answers.WordUnread:       "attention.word-unknown",
-	answers.NewerMessage:     "console.attack-newer",
+var remarkTexts = map[history.RemarkKind]codebook.Key{
+	history.WarningRetracted: "console.stands-retracted",
+	history.StopRetracted:    "console.attack-stop-retracted",
+	history.AnswerRetracted:  "console.attack-answer-retracted",
+	history.RequestCorrected: "console.attack-corrected",
+	history.WordUnread:       "attention.word-unknown",
+	history.NewerMessage:     "console.attack-newer",
 }
 
 // sentenceOn says in one sentence how an attack has ended, or else what each side has said last. It

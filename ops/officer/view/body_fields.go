@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/options"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/signers"
@@ -22,7 +21,7 @@ import (
 // AddContent adds the body of a statement. A position shows the words of the chosen option.
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
-		if list := options.CachedVotingOptions(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
+		if list := history.CachedVotingOptions(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
 			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+business.QuoteOption(p, list[x.Choice-1]))
 			rest := *x
 			rest.Choice = 0

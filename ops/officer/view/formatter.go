@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/policy"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
@@ -109,8 +108,8 @@ func (p *Formatter) hitSharingRestrictions(h *hotline.Hit) (list []string) {
 	if h == nil {
 		return nil
 	}
-	if slices.ContainsFunc(h.Notes, func(note string) bool { return strings.HasPrefix(note, policy.StricterNote) }) {
-		list = append(list, p.Say("hit-stricter", "tlp", policy.HitLabel(h).String()))
+	if slices.ContainsFunc(h.Notes, func(note string) bool { return strings.HasPrefix(note, history.StricterNote) }) {
+		list = append(list, p.Say("hit-stricter", "tlp", history.HitLabel(h).String()))
 	}
 	if slices.Contains(h.Notes, sensor.NoteUnknownMarking) {
 		list = append(list, p.Say("hit-marking"))

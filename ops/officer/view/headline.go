@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
@@ -24,7 +23,7 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.KindName(h.Kind)
 	if h.Kind == hotline.KindText {
 		kind = p.Text("console.headline-message")
-	} else if sources.IsSourceList(h, body) {
+	} else if history.IsSourceList(h, body) {
 		kind = p.Text("console.headline-list")
 	}
 	warns := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert

@@ -11,17 +11,15 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/answers"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // addTraffic adds observations as a table with a line for each row.
 func (p *Fields) addTraffic(b hotline.Body) *Fields {
 	if lines := p.TrafficLines(history.TrafficOf(b)); len(lines) > 0 {
 		p.addQuote("observations", p.Label("observations"), strings.Join(lines, "\n"))
-		p.Rows[len(p.Rows)-1].Summary = sources.FloodSummary(p.Book, b)
+		p.Rows[len(p.Rows)-1].Summary = history.FloodSummary(p.Book, b)
 	}
 	return p
 }
@@ -92,12 +90,12 @@ type Sample struct {
 func SamplesIn(f *casefile.File) (samples []Sample) {
 	for _, list := range f.Standing(hotline.KindEvidence) {
 		of := f.Find(list.Re)
-		if !answers.IsList(list) || of == nil || of.From != list.From || sources.IsTakenBack(f, of) {
+		if !history.IsList(list) || of == nil || of.From != list.From || history.IsTakenBack(f, of) {
 			continue
 		}
 		if t := history.TrafficOf(of.Body); t.Omitted > 0 {
 			shown := uint64(len(t.Rows))
-			samples = append(samples, Sample{of.ID, list.ID, shown, shown + t.Omitted, sources.LastTraffic(f, of)})
+			samples = append(samples, Sample{of.ID, list.ID, shown, shown + t.Omitted, history.LastTraffic(f, of)})
 		}
 	}
 	slices.Reverse(samples) // of two with the same traffic, the later one comes first

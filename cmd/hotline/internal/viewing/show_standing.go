@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
@@ -65,13 +64,13 @@ func (x *Standing) writeForwardRest(p *terminal.Sheet, self hotline.Party) {
 	if x.file == nil {
 		return
 	}
-	for _, st := range admissions.UnfinishedAdmissions(x.file, self) {
+	for _, st := range history.UnfinishedAdmissions(x.file, self) {
 		a := st.Body.(*hotline.Admission)
 		p.Line()
 		p.Line(p.Text("terminal.forward-rest", "party", string(a.Adviser)))
 		fmt.Fprintf(p, "  %s %s --adviser %s --withhold %s --text QUESTION --releaser OFFICER\n",
 			codebook.Command(p.Book, "hotline admit"),
-			st.ID.Short(), a.Adviser, strings.Join(admissions.WithheldFromAdviser(x.file, self, a.Adviser), ","))
+			st.ID.Short(), a.Adviser, strings.Join(history.WithheldFromAdviser(x.file, self, a.Adviser), ","))
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -119,13 +118,13 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 // newestSources lists those of all sources that the newest of several rounds of a flood names. The
 // round may have only a sample, so the heading gives its size.
 func newestSources(r *web.Request, f *casefile.File, all []listedValue) truncatedList {
-	round := sources.LaterRound(f)
+	round := history.LaterRound(f)
 	if round == nil {
 		return truncatedList{}
 	}
 	named := casefile.Listed(round.Body)
 	values := slices.DeleteFunc(slices.Clone(all), func(v listedValue) bool { return !slices.Contains(named, v.Text) })
-	size := sources.SourceCountText(r.Book, history.TrafficOf(round.Body))
+	size := history.SourceCountText(r.Book, history.TrafficOf(round.Body))
 	return newTruncatedList(r.Translate("round-newest")+" · "+size, values)
 }
 

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,21 +41,21 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	for _, s := range samples {
 		lists = append(lists, sourceList{"/file/" + i.Name + "/" + s.List.String(), s.LastSeen})
 	}
-	x := sources.LaterRound(f)
+	x := history.LaterRound(f)
 	if samples != nil {
 		sample := f.Find(samples[0].Of)
-		if x = sources.RoundAfter(f, sample); x == nil {
-			return &sourceLists{Size: sources.SourceCountText(r.Book, history.TrafficOf(sample.Body)),
+		if x = history.RoundAfter(f, sample); x == nil {
+			return &sourceLists{Size: history.SourceCountText(r.Book, history.TrafficOf(sample.Body)),
 				Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
 		}
 	}
 	if x == nil {
 		return nil
 	}
-	t, round := history.TrafficOf(x.Body), &unlistedRound{At: sources.LastTraffic(f, x)}
+	t, round := history.TrafficOf(x.Body), &unlistedRound{At: history.LastTraffic(f, x)}
 	if t.Omitted == 0 {
 		round.Sources = casefile.Listed(x.Body)
 		round.Path = "/export/" + i.Name + "/" + x.ID.String() + "/" + indicators.CSV + "?round"
 	}
-	return &sourceLists{Size: sources.SourceCountText(r.Book, t), Round: round, Older: lists}
+	return &sourceLists{Size: history.SourceCountText(r.Book, t), Round: round, Older: lists}
 }

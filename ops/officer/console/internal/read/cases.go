@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 )
 
 const (
@@ -82,12 +81,12 @@ func casesView(r *web.Request) (*web.Response, error) {
 	return casesTemplate.Show(r.Translate("cases"), l), nil
 }
 
-// floodsOf is [sources.Floods] for all conventions. It knows the requests of the attacks that go
+// floodsOf is [history.Floods] for all conventions. It knows the requests of the attacks that go
 // on, and those that have given the entries of a page their titles.
 func floodsOf(r *web.Request, all, page []caseLine) map[hotline.CaseID]hotline.Time {
 	began := map[hotline.CaseID]hotline.Time{}
 	for _, i := range r.Sessions() {
-		var opened []sources.OpenedCase
+		var opened []history.OpenedCase
 		for _, c := range all {
 			if c.in != i || c.File.Batch(i.Party()).Issued == 0 {
 				continue
@@ -99,9 +98,9 @@ func floodsOf(r *web.Request, all, page []caseLine) map[hotline.CaseID]hotline.T
 					body = request.Body
 				}
 			}
-			opened = append(opened, sources.OpenedCase{File: c.File, Body: body, Title: history.TitleOf(body)})
+			opened = append(opened, history.OpenedCase{File: c.File, Body: body, Title: history.TitleOf(body)})
 		}
-		maps.Copy(began, sources.Floods(opened, i.Party()))
+		maps.Copy(began, history.Floods(opened, i.Party()))
 	}
 	return began
 }

@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // downloadFile downloads the file attached to a statement. The decrypted copy is removed once it is
@@ -59,7 +58,7 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 // newest. Other files keep their names, from which tools may take their type.
 func nameOfFile(ctx context.Context, i *session.Session, saved *courier.SavedFile) (string, error) {
 	name := filepath.Base(saved.Path)
-	if saved.Name != sources.ListFileName {
+	if saved.Name != history.ListFileName {
 		return name, nil
 	}
 	_, st, err := i.Connection().Find(ctx, saved.Statement.String())
@@ -74,7 +73,7 @@ func nameOfFile(ctx context.Context, i *session.Session, saved *courier.SavedFil
 	at := st.Header.Issued
 	if in := st.InCase(); in != nil && st.Header.Re != nil {
 		if f, err := i.Reader().FileOfCase(ctx, *in); err == nil && f.Find(*st.Header.Re) != nil {
-			at = cmp.Or(sources.LastTraffic(f, f.Find(*st.Header.Re)), at)
+			at = cmp.Or(history.LastTraffic(f, f.Find(*st.Header.Re)), at)
 		}
 	}
 	return web.AttachmentName(&st.Header, at, hotline.StrictestTLP(st.Label(), saved.TLP), name), nil

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -229,7 +228,7 @@ func (c *alarmCard) addFacts(r *web.Request) {
 func (c *alarmCard) addTraffic(r *web.Request, rows int) {
 	c.Traffic = web.StrikeWrong(view.NewTrafficTable(history.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
 	if c.Wrong == nil { // struck rows stay in sight
-		c.Traffic.Summary = sources.FloodSummary(r.Book, c.Body)
+		c.Traffic.Summary = history.FloodSummary(r.Book, c.Body)
 	}
 }
 
@@ -299,7 +298,7 @@ func (c *alarmCard) foldLists() (folded bool) {
 		subjects[row.Subject] = true
 	}
 	c.Also.Rows = slices.DeleteFunc(c.Also.Rows, func(row taskRow) bool {
-		isList := row.Act != "" && row.Count <= 1 && row.Header != nil && sources.IsSourceList(row.Header, row.Body)
+		isList := row.Act != "" && row.Count <= 1 && row.Header != nil && history.IsSourceList(row.Header, row.Body)
 		if !isList || !subjects[*row.Header.Re] {
 			return false
 		}

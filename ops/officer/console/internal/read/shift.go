@@ -23,7 +23,6 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -575,12 +574,12 @@ func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) s
 // summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
 func summarizeSources(r *web.Request, a *view.Attack) string {
-	if newest := sources.NewestRound(a.File, a.First.Lists); newest != nil && history.TrafficOf(newest.Body).Omitted > 0 {
+	if newest := history.NewestRound(a.File, a.First.Lists); newest != nil && history.TrafficOf(newest.Body).Omitted > 0 {
 		return "" // some of a sample would pass for all, and the table counts them
 	}
 	since := map[string]hotline.Time{} // when each source was first named
 	for _, victim := range a.Victims {
-		for _, x := range sources.WithoutEarlierRounds(a.File, a.File.Between(victim, a.First.Other).Lists) {
+		for _, x := range history.WithoutEarlierRounds(a.File, a.File.Between(victim, a.First.Other).Lists) {
 			if !a.First.Holds(x) {
 				continue
 			}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 )
@@ -168,7 +167,7 @@ func idOfAttack(i *session.Session, s *situation.Situation) string {
 // state differs from other attacks by its list.
 func (x *situationLayout) offersFreshLog(s *situation.Situation) bool {
 	a := s.Rows[0]
-	newest := sources.NewestRound(a.File, a.First.Lists)
+	newest := history.NewestRound(a.File, a.First.Lists)
 	hasList := newest != nil && history.TrafficOf(newest.Body).Omitted > 0
 	return a.First.Victim == x.i.Party() && (s.IsFlood || hasList) && x.i.MaySignKind(hotline.KindInquiry)
 }

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -94,7 +93,7 @@ func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body h
 	f.Headline = r.Formatter().Headline(f.Letter.Header, body, i.Party())
 	t := history.TrafficOf(body)
 	f.Traffic = web.StrikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
-	f.IsList = sources.IsSourceList(f.Letter.Header, body)
+	f.IsList = history.IsSourceList(f.Letter.Header, body)
 	for _, row := range f.Letter.Fields {
 		switch {
 		case row.Label == "root-key":

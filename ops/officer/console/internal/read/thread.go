@@ -12,12 +12,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/admissions"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -254,7 +252,7 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 		if a.Stands {
 			wrong := f.WrongIn(a.Statement)
-			m.markValues(a.Statement, wrong, sources.AddedSources(f, a.Statement))
+			m.markValues(a.Statement, wrong, history.AddedSources(f, a.Statement))
 			if !m.Corrected {
 				m.Corrects = prose.TakenBack(r.Book, wrong)
 			}
@@ -268,7 +266,7 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		}
 	}
 	t.foldLists(f, byID)
-	for _, x := range admissions.UnfinishedAdmissions(f, i.Party()) {
+	for _, x := range history.UnfinishedAdmissions(f, i.Party()) {
 		if m := byID[x.ID]; m != nil {
 			m.ForwardRest = i.MaySend(hotline.KindAdmission, x.Status, x.Body.(*hotline.Admission).Adviser)
 		}
@@ -381,8 +379,8 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	card := web.NewStatementPanel(st.ID, h, body, web.NewCardFields(r.Book).AddContent(h, body))
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
 		File: attachmentProgress(r, i, body)}
-	if t := history.TrafficOf(body); sources.IsRound(body) && len(t.Rows) > 0 {
-		m.Size = sources.SourceCountText(r.Book, t)
+	if t := history.TrafficOf(body); history.IsRound(body) && len(t.Rows) > 0 {
+		m.Size = history.SourceCountText(r.Book, t)
 	}
 	card.Notes = append(prose.KeyNamed(r.Book, h, i.Profile().KeyNamers(h)), card.Notes...)
 	if h.Kind != hotline.KindText {
@@ -638,7 +636,7 @@ func attachmentProgress(r *web.Request, i *session.Session, body hotline.Body) *
 func (t *thread) foldLists(f *casefile.File, byID map[hotline.ID]*message) {
 	hasFailed := func(tick deliveryTick) bool { return tick.Class == "failed" }
 	for _, m := range t.Messages {
-		if whole := sources.FoldedInto(f, f.Find(m.ID)); whole != nil && !slices.ContainsFunc(m.Marks, hasFailed) {
+		if whole := history.FoldedInto(f, f.Find(m.ID)); whole != nil && !slices.ContainsFunc(m.Marks, hasFailed) {
 			byID[whole.ID].fold(m)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -16,7 +15,7 @@ import (
 func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.TrafficTable {
 	traffic := history.TrafficOf(body)
 	t := view.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
-	t.Summary = sources.FloodSummary(b, body)
+	t.Summary = history.FloodSummary(b, body)
 	return t
 }
 

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -100,7 +99,7 @@ func (p *reviewPage) foldLists(r *request, i *session.Session, in hotline.CaseID
 	}
 	p.Cards = nil
 	for _, card := range all {
-		whole := sources.FoldedInto(f, f.Find(card.First))
+		whole := history.FoldedInto(f, f.Find(card.First))
 		n := slices.IndexFunc(all, func(x *web.ContentCard) bool { return whole != nil && x.First == whole.ID })
 		if n < 0 {
 			p.Cards = append(p.Cards, card)

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/sources"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -106,15 +106,15 @@ func (r *request) sourcesToStop(i *session.Session, in *hotline.CaseID, victim h
 	if err != nil {
 		return r.Translate("seen-cut")
 	}
-	lists := sources.WithoutEarlierRounds(f, f.Between(victim, i.Party()).Lists)
+	lists := history.WithoutEarlierRounds(f, f.Between(victim, i.Party()).Lists)
 	var size string
-	if newest := sources.NewestRound(f, lists); newest != nil {
-		size = sources.FloodSize(r.Book, newest.Body)
+	if newest := history.NewestRound(f, lists); newest != nil {
+		size = history.FloodSize(r.Book, newest.Body)
 	}
 	var named []string
 	label := hotline.TLPClear
 	for _, x := range lists {
-		if size != "" && sources.IsRound(x.Body) { // the addresses of a sample would pass for all
+		if size != "" && history.IsRound(x.Body) { // the addresses of a sample would pass for all
 			continue
 		}
 		label = hotline.StrictestTLP(label, x.TLP)

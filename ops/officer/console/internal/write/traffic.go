@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // handleTraffic prepares the statement for the button that an officer has pressed on an attack. A
@@ -86,7 +86,7 @@ func (r *request) prepareGoesOn(i *session.Session, kind hotline.Kind, a, where 
 	if err != nil {
 		return nil, err
 	}
-	if attack := f.Between(i.Party(), m.To[0]); attack.Stop != nil && !sources.HasReplyDeadline(attack) && a[schema.Onward] == nil {
+	if attack := f.Between(i.Party(), m.To[0]); attack.Stop != nil && !history.HasReplyDeadline(attack) && a[schema.Onward] == nil {
 		return r.addRequestUnlessDrafted(i, s, where)
 	}
 	return s, nil

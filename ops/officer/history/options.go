@@ -1,6 +1,6 @@
-// Package options caches the options of questions that this process has read, so that a position
+// Package history caches the options of questions that this process has read, so that a position
 // can be shown in words. An id identifies exact content, so all sessions share the cache.
-package options
+package history
 
 import (
 	"sync"

@@ -1,6 +1,6 @@
-// Package policy holds the rules on TLP labels, addressees and references that composing and
+// Package history holds the rules on TLP labels, addressees and references that composing and
 // display must agree on.
-package policy
+package history
 
 import (
 	"regexp"

@@ -1,7 +1,7 @@
-// Package answers finds what each state has last answered in a case. It decides nothing: whose turn
+// Package history finds what each state has last answered in a case. It decides nothing: whose turn
 // it is follows from [casefile.Attack.LastWords], which skips an answer that passes no turn. Such
 // an answer must still be shown, or its author would look silent.
-package answers
+package history
 
 import (
 	"cmp"
@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/sources"
 )
 
 // LastAnswer is what one state has last said to another. Retracted statements do not count, and neither
@@ -68,7 +67,7 @@ func isSaid(f *casefile.File, x *casefile.Statement) bool {
 
 // IsList reports whether a statement is a list of sources, which only completes its request.
 func IsList(x *casefile.Statement) bool {
-	return sources.IsSourceList(&hotline.Header{Re: &x.Re}, x.Body)
+	return IsSourceList(&hotline.Header{Re: &x.Re}, x.Body)
 }
 
 // hasUrgentWords finds the words in a kind that needs no acknowledgement, such as a ratification.

@@ -1,6 +1,6 @@
-// Package admissions says, from our admissions in a case, what is still to be forwarded to an
+// Package history says, from our admissions in a case, what is still to be forwarded to an
 // adviser, and how.
-package admissions
+package history
 
 import (
 	"slices"

@@ -1,6 +1,6 @@
-// Package sources recognises the statements about a flood. A statement has room for only a sample
+// Package history recognises the statements about a flood. A statement has room for only a sample
 // of the sources, so the list of all follows as evidence with a file.
-package sources
+package history
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package sources
+package history
 
 import "example.org/hotline/hotline/casefile"
 
