@@ -24,7 +24,6 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/settle"
 )
 
 // Composer turns an officer's answers into unsigned statements. It has no key.
@@ -359,7 +358,7 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a form.Answers,
 	ask func(question string, choices []form.Choice) (string, error)) error {
 	for i := range a[schema.Observation] {
-		d := settle.PasteDialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a),
+		d := form.PasteDialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a),
 			Memory: reading.Memory(s.Settings.Home), Ask: ask}
 		if err := d.Settle(&a[schema.Observation][i]); err != nil {
 			return err

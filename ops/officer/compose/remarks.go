@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -158,7 +157,7 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 func (m *Message) addDoubtRemark(in *form.Input, entered, all hotline.Traffic) {
 	rows := entered.Rows
 	if m.Hit != nil {
-		rows = slices.Concat(rows, ends.RowsOfHit(m.Hit))
+		rows = slices.Concat(rows, form.RowsOfHit(m.Hit))
 	} else if m.Kind == hotline.KindAssessment && m.known.Case.Adopts() == "" {
 		rows = all.Rows
 	}

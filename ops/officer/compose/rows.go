@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -383,7 +382,7 @@ func (s *Composer) checkEndsAreSeen(in *form.Input, entered hotline.Traffic) err
 	said := in.Refers.Ends
 	for i, named := range [][]string{said.Attackers, said.Victims, said.Bystanders} {
 		if unseen := seq.Without(named, seen...); len(unseen) > 0 {
-			return fault.SayWrong(ends.EndFields[i], "end-unseen", "address", unseen[0])
+			return fault.SayWrong(form.EndFields[i], "end-unseen", "address", unseen[0])
 		}
 	}
 	return nil

@@ -19,7 +19,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -50,7 +49,7 @@ type Choice struct {
 
 // setByState lists the answers that differ between states, and so cannot be given for all.
 var setByState = append([]string{schema.To, schema.Observation, schema.Target, schema.Case, schema.Re, schema.Onward,
-	schema.ReplaceObservations, schema.WholeBody}, ends.EndFields...)
+	schema.ReplaceObservations, schema.WholeBody}, form.EndFields...)
 
 // Prepare plans the act for a log, and reviews it. Call it again after each change of the choice.
 // The refusal of a choice or an answer names its field.

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 )
@@ -342,7 +341,7 @@ func observationFormFields(k hotline.Kind) []Field {
 		"address that is the attacked end: keeps or turns its rows, and ends the doubt about them",
 		"address of a sinkhole, a resolver or a proxy: its rows keep only the caller, as a victim",
 	} {
-		list = append(list, Field{Name: ends.EndFields[i], Help: help, Many: true, Commas: true})
+		list = append(list, Field{Name: EndFields[i], Help: help, Many: true, Commas: true})
 	}
 	if k != hotline.KindDetection {
 		list = append(list, Field{Name: schema.Target, Many: true, Commas: true,

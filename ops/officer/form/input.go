@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
@@ -69,7 +68,7 @@ type Input struct {
 // References holds the ids, or prefixes of ids, by which a form names what it builds on.
 type References struct {
 	Subject, Re, Case, Onward string
-	Ends                      ends.EndsSaid // how to take the hit and the rows
+	Ends                      EndsSaid // how to take the hit and the rows
 }
 
 // ReferencesOf returns the references of a form, which need not be complete.

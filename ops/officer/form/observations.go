@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -62,7 +61,7 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 
 // ParseEnds returns what the answers say about the ends of the traffic. With an error, it lacks the
 // addresses that cannot be read.
-func ParseEnds(a Answers) (said ends.EndsSaid, err error) {
+func ParseEnds(a Answers) (said EndsSaid, err error) {
 	read := func(name string) (list []string) {
 		for _, text := range splitList(ipaddr.Refang(strings.Join(a[name], ","))) {
 			addr, unread := netip.ParseAddr(ipaddr.WithoutPort(text))
@@ -74,7 +73,7 @@ func ParseEnds(a Answers) (said ends.EndsSaid, err error) {
 		}
 		return list
 	}
-	said = ends.EndsSaid{Attackers: read(schema.Attacker), Victims: read(schema.Victim), Bystanders: read(schema.Bystander),
+	said = EndsSaid{Attackers: read(schema.Attacker), Victims: read(schema.Victim), Bystanders: read(schema.Bystander),
 		Incident: strings.ToLower(strings.TrimSpace(a.Text(schema.Incident))), Indicators: a[schema.Indicator]}
 	hasOtherRole := seq.In(slices.Concat(said.Victims, said.Bystanders))
 	for _, addr := range said.Attackers {

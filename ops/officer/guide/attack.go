@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/profile"
@@ -33,7 +32,7 @@ type Attack struct {
 	// OnUs and ByUs are set if by their addresses the rows show only attacks on us, or only
 	// attacks from our networks.
 	OnUs, ByUs  bool
-	Doubt       *ends.EndsDoubt // nil if there is nothing to ask or to offer
+	Doubt       *form.EndsDoubt // nil if there is nothing to ask or to offer
 	Named       []string        // the ends about which the officer has decided
 	ListsUnread bool            // our group did not give the other parties' lists of networks
 	// Status is ACTUAL unless the text says that it is an exercise or a test.
@@ -73,7 +72,7 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 	read, as, unsure := s.readForAct(k, answers)
 	rows := read.Traffic().Rows
 	if h != nil {
-		rows = append(rows, ends.RowsOfHit(h)...)
+		rows = append(rows, form.RowsOfHit(h)...)
 	}
 	a := AttackIn(&s.Profile, s.From.Owners, rows, h)
 	said, _ := form.ParseEnds(answers) // the form refuses a bad address
@@ -246,7 +245,7 @@ func (a *Attack) Addressees(act hotline.Kind) []hotline.Party {
 
 // carried lists the answers that mean the same in the forms of all three acts.
 var carried = append([]string{schema.Observation, schema.Indicator, schema.Incident, schema.Severity, schema.Title,
-	schema.Ticket, schema.Status, schema.Precedence, schema.TLP}, ends.EndFields...)
+	schema.Ticket, schema.Status, schema.Precedence, schema.TLP}, form.EndFields...)
 
 // Begin returns the first answers of the form for an act, from those that the officer has given so
 // far. keepsHit is false if that form cannot be about a hit, whose rows are then among the answers.

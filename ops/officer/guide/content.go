@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/seq"
@@ -33,7 +32,7 @@ func UnfitContent(err error, given form.Answers) (field string, isUnfit bool) {
 	if _, hasNote := given[schema.Note]; f.Field == schema.Note && !hasNote {
 		return schema.Text, true // the note is a copy of the text
 	}
-	content := slices.Concat(detailFields, ends.EndFields, []string{schema.Text, schema.Observation})
+	content := slices.Concat(detailFields, form.EndFields, []string{schema.Text, schema.Observation})
 	return f.Field, slices.Contains(content, f.Field) || f.Field == "" && f.Code == string(hotline.CodeTooLarge)
 }
 
@@ -55,7 +54,7 @@ func WithoutDetails(given form.Answers) form.Answers {
 // WithoutRows returns the answers without their observations, and with a text that says so. The
 // label of the observations stays.
 func (s *Asker) WithoutRows(given form.Answers) form.Answers {
-	a := without(given, append([]string{schema.Observation}, ends.EndFields...)...)
+	a := without(given, append([]string{schema.Observation}, form.EndFields...)...)
 	leftOut := form.CodebookFor(a.Text(schema.Language)).Text("write.warn-rows-unread")
 	a[schema.Text] = []string{strings.TrimSpace(a.Text(schema.Text) + "\n" + leftOut)}
 	if read, err := s.ReadRows(hotline.KindDetection, given); err == nil && read.Marks.Label != 0 {

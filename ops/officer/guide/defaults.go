@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/draft"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/plan"
@@ -177,7 +176,7 @@ func AddHitDefaults(a form.Answers, h *hotline.Hit) {
 	if h.Direction != hotline.HitOutbound {
 		return
 	}
-	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(ends.OriginsOfHit(h))
+	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(form.OriginsOfHit(h))
 	setUnlessEmpty(a, schema.Note, compose.TruncatedAddressListNote(h, ""))
 }
 
@@ -195,7 +194,7 @@ func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a[schema.To] = []string{string(from[0])}
 	}
-	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(ends.OriginsOfHit(h))
+	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(form.OriginsOfHit(h))
 	b := form.CodebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -180,7 +179,7 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 		if schema.ByFlag(field.Name).Suite > s.Convention().Suite {
 			continue
 		}
-		if slices.Contains(ends.EndFields, field.Name) && answers.Text(field.Name) == "" && !s.hasRowsToTurn(g.Kind, answers) {
+		if slices.Contains(form.EndFields, field.Name) && answers.Text(field.Name) == "" && !s.hasRowsToTurn(g.Kind, answers) {
 			continue
 		}
 		q := Question{Field: field, Label: questionLabel(g.Kind, field.Name), Usual: usual[field.Name]}
@@ -225,7 +224,7 @@ func (s *Asker) listsSourceOfHit(g *Guide, p hotline.Party) bool {
 	if h == nil || owners == nil || g.Kind != hotline.KindInquiry {
 		return false
 	}
-	return slices.ContainsFunc(ends.OriginsOfHit(h), func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), p) })
+	return slices.ContainsFunc(form.OriginsOfHit(h), func(source string) bool { return slices.Contains(owners.Of(history.Addr(source)), p) })
 }
 
 // mayMeanAnother reports whether something speaks against the only party that can be addressed: a
@@ -240,7 +239,7 @@ func (s *Asker) mayMeanAnother(g *Guide, only hotline.Party) bool {
 		return false
 	}
 	return s.HasAnyLeft() && owners.HasList(only) ||
-		owners.BelongElsewhere([]hotline.Party{only}, seq.Map(ends.OriginsOfHit(h), history.Addr)...)
+		owners.BelongElsewhere([]hotline.Party{only}, seq.Map(form.OriginsOfHit(h), history.Addr)...)
 }
 
 // hasRowsToTurn reports whether a statement of kind k has observations of our own that are new to

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/ends"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
@@ -81,7 +80,7 @@ func (s *Asker) askedInCase() (parties []hotline.Party) {
 	return parties
 }
 
-func blamedIn(c *history.Case) (b ends.Blamed) {
+func blamedIn(c *history.Case) (b form.Blamed) {
 	for _, x := range c.File.Statements {
 		if x.Body == nil || c.File.Retracted(x) {
 			continue

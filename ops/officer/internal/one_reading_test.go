@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/settle"
 )
 
 // pastedSample is a kind of text. $A is an attacker, $V the victim, and $P a bystander, such as a
@@ -97,7 +96,7 @@ func TestScriptReadsAsPersonOrIsRefused(t *testing.T) {
 // which is no question: the row is true without it.
 func settleAsPerson(r *rand.Rand, c reading.Context, text string) (settled string, wasAsked bool) {
 	book, questions := codebook.Open(codebook.English), 0
-	d := settle.PasteDialogue{Book: book, Context: c, Ask: func(question string, options []form.Choice) (string, error) {
+	d := form.PasteDialogue{Book: book, Context: c, Ask: func(question string, options []form.Choice) (string, error) {
 		if strings.HasSuffix(question, book.Text("write.row-no-time")) {
 			return "", nil
 		}

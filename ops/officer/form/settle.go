@@ -1,5 +1,5 @@
-// Package settle asks an officer about what is uncertain in a pasted text, one question at a time.
-package settle
+// Package form asks an officer about what is uncertain in a pasted text, one question at a time.
+package form
 
 import (
 	"maps"
@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -25,7 +24,7 @@ type PasteDialogue struct {
 	Context reading.Context
 	Memory  reading.Memory
 	// Ask returns the answer of one of the options, or any text if there are none.
-	Ask func(question string, options []form.Choice) (string, error)
+	Ask func(question string, options []Choice) (string, error)
 }
 
 // Settle adds corrections to a text until no question is left. It leaves a text that cannot be read
@@ -65,7 +64,7 @@ func (d *PasteDialogue) assign(text *string, q *assign.Question) error {
 	}
 	a := assign.Assignment{}
 	for _, role := range assign.Roles {
-		var options []form.Choice
+		var options []Choice
 		for _, x := range q.For(role) {
 			if !slices.Contains(slices.Collect(maps.Values(a)), x.Name) {
 				options = append(options, option(x.Name, prose.OneLine(x.String())))
@@ -85,9 +84,9 @@ func (d *PasteDialogue) assign(text *string, q *assign.Question) error {
 }
 
 // readyAnswers returns the officer's earlier answer about the same fields, or else the likely one.
-func (d *PasteDialogue) readyAnswers(text string, q *assign.Question) (list []form.Choice) {
+func (d *PasteDialogue) readyAnswers(text string, q *assign.Question) (list []Choice) {
 	if known := d.Memory.Recall(q); known != "" {
-		return []form.Choice{option(known, d.Book.Text("write.rows-as-before")+" "+prose.OneLine(known))}
+		return []Choice{option(known, d.Book.Text("write.rows-as-before")+" "+prose.OneLine(known))}
 	} else if !q.IsLikely() {
 		return nil
 	}
@@ -107,7 +106,7 @@ func (d *PasteDialogue) readyAnswers(text string, q *assign.Question) (list []fo
 func (d *PasteDialogue) complete(text *string, p *values.Problem) error {
 	b, args := d.Book, []string{"line", strconv.Itoa(p.Line), "text", prose.OneLine(p.Text)}
 	if p.Cause == values.PortSide {
-		answer, err := d.Ask(b.Text("write.row-ask-port", args...), []form.Choice{
+		answer, err := d.Ask(b.Text("write.row-ask-port", args...), []Choice{
 			option(correction.PortOfTarget, b.Text("write.role-target")), option(correction.PortOfSource, b.Text("write.role-source")),
 			option(correction.WithoutPort, b.Text("write.role-none"))})
 		if err == nil {
@@ -130,16 +129,16 @@ func (d *PasteDialogue) complete(text *string, p *values.Problem) error {
 
 func (d *PasteDialogue) correct(text *string, row *reading.Row) error {
 	b, question := d.Book, codebook.Key("write.row-ask")
-	var options []form.Choice
+	var options []Choice
 	switch row.Open.Cause {
 	case values.Direction:
-		options = []form.Choice{option(row.Confirm(), row.Direction(false)), option(row.Swap(), row.Direction(true)),
+		options = []Choice{option(row.Confirm(), row.Direction(false)), option(row.Swap(), row.Direction(true)),
 			option(row.Drop(), b.Text("write.row-drop"))}
 	case values.DayOrMonth:
-		options = []form.Choice{option(correction.DayFirst, b.Text("write.row-day-first")),
+		options = []Choice{option(correction.DayFirst, b.Text("write.row-day-first")),
 			option(correction.MonthFirst, b.Text("write.row-month-first"))}
 	case values.TimeElsewhere:
-		options = []form.Choice{option(row.Open.UseTime(), b.Text("write.row-use-time")),
+		options = []Choice{option(row.Open.UseTime(), b.Text("write.row-use-time")),
 			option(row.Open.IgnoreTime(), b.Text("write.row-ignore-time"))}
 	default:
 		question = "write.row-ask-zone"
@@ -166,7 +165,7 @@ func (d *PasteDialogue) confirmClaim(text *string, row *reading.Row) error {
 		return source + " -> " + target
 	}
 	line := b.Text("write.flood-line", "line", strconv.Itoa(row.Line), "text", prose.OneLine(row.Open.Text))
-	answer, err := d.Ask(b.Text("write.rows-mail")+"\n"+line, []form.Choice{
+	answer, err := d.Ask(b.Text("write.rows-mail")+"\n"+line, []Choice{
 		option(row.Confirm(), words(row.Source, row.Target)), option(row.Swap(), words(row.Target, row.Source)),
 		option(row.Drop(), b.Text("write.row-drop"))})
 	if err == nil {
@@ -192,7 +191,7 @@ func (d *PasteDialogue) ChooseLinks(text *string) (chosen []string, _ error) {
 		*text = correction.Correct(string(plain), correction.LinksOffered)
 	}
 	for len(left) > 0 {
-		options := []form.Choice{option("", d.Book.Text("write.rows-links-done"))}
+		options := []Choice{option("", d.Book.Text("write.rows-links-done"))}
 		for _, link := range left {
 			options = append(options, option(link, link))
 		}
@@ -207,4 +206,4 @@ func (d *PasteDialogue) ChooseLinks(text *string) (chosen []string, _ error) {
 }
 
 // option returns an answer with the words in which the officer sees it.
-func option(answer, words string) form.Choice { return form.Choice{Answer: answer, Words: words} }
+func option(answer, words string) Choice { return Choice{Answer: answer, Words: words} }

@@ -1,4 +1,4 @@
-// Package ends decides which end of observed traffic is the attacker's. A log names the end that
+// Package form decides which end of observed traffic is the attacker's. A log names the end that
 // opened a connection as its source. In a statement, the source is the end complained of: exports
 // block it, and abuse reports accuse it. The two differ when an infected computer calls its control
 // server, or a victim fetches malware.
@@ -8,7 +8,7 @@
 //
 // There is no doubt if the incident type is infected-system, because the officer then complains of
 // the caller. If a sinkhole or port 53 was called, the question says that it may be harmless.
-package ends
+package form
 
 import (
 	"cmp"
