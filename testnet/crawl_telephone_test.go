@@ -17,7 +17,7 @@ import (
 	"golang.org/x/net/html"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/network"
 )
@@ -39,7 +39,7 @@ type telephone struct {
 // newTelephone gives an officer's desk a site for a telephone. Call it before that desk starts.
 func (c *crawl) newTelephone(name string) *telephone {
 	site := desktest.NewMobileSite(c, time.Now())
-	path := filepath.Join(c.home(name), profile.SettingsFile)
+	path := filepath.Join(c.home(name), home.SettingsFile)
 	settings, err := os.ReadFile(path)
 	c.must(err)
 	c.must(os.WriteFile(path, append([]byte(site.Settings), settings...), 0o600))

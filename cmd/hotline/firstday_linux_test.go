@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -196,10 +196,10 @@ func TestFirstDayLeavesNoSealingKey(t *testing.T) {
 	quick.Omit(t, "passphrases at their full cost")
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	folder, homeDir := onStick(t, startParties(t, 2).Party("XA").Officer("O1")), t.TempDir()
-	settings, err := os.ReadFile(filepath.Join(folder, profile.SettingsFile))
+	settings, err := os.ReadFile(filepath.Join(folder, home.SettingsFile))
 	must(t, err)
 	settings = append(settings, "sealing = 'sealing.key'\nsealing_passphrase = 'file:passphrase'\n"...)
-	must(t, os.WriteFile(filepath.Join(folder, profile.SettingsFile), settings, 0o600))
+	must(t, os.WriteFile(filepath.Join(folder, home.SettingsFile), settings, 0o600))
 	must(t, os.Mkdir(filepath.Join(folder, "keyring"), 0o700))
 	secrets := []string{"sealing.key", "passphrase", "keyring/sealing-1.key"}
 	for _, name := range secrets {

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/cmd/internal/help"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // dailyVerbs are the commands of an officer's and a technician's day.
@@ -106,7 +106,7 @@ func TestDailyCommandsHaveExamples(t *testing.T) {
 
 // Promise: the help on the profile names each of its keys.
 func TestHelpNamesEachKeyOfTheProfile(t *testing.T) {
-	for field := range reflect.TypeFor[profile.Settings]().Fields() {
+	for field := range reflect.TypeFor[home.Settings]().Fields() {
 		key := field.Tag.Get("toml")
 		if key != "" && key != "-" && !strings.Contains(profileHelp, "\n    "+key+" =") &&
 			!strings.Contains(profileHelp, "\n    "+key+".") {

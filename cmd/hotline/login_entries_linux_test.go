@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"example.org/hotline/cmd/hotline/internal/firstday"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -19,7 +19,7 @@ import (
 func writeProfile(t *testing.T, homeDir, name string, convention int, more string) {
 	must(t, os.MkdirAll(homeDir, 0o700))
 	text := fmt.Sprintf("party = 'XA'\nofficer = '%s'\nkey = 'k'\ndocuments = 'd'\nconvention = '%064d'\n", name, convention)
-	must(t, os.WriteFile(filepath.Join(homeDir, profile.SettingsFile), []byte(text+more), 0o600))
+	must(t, os.WriteFile(filepath.Join(homeDir, home.SettingsFile), []byte(text+more), 0o600))
 }
 
 func writeLoginFiles(t *testing.T, files []firstday.LoginFile) {

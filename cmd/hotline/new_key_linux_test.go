@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -128,7 +128,7 @@ func TestNewKeyKeepsTheHome(t *testing.T) {
 		sealed, _ := filepath.Glob(filepath.Join(homeDir, "unsent", "*.json"))
 		return len(sealed) > 0
 	})
-	profile := filepath.Join(homeDir, profile.SettingsFile)
+	profile := filepath.Join(homeDir, home.SettingsFile)
 	settings := contentsOf(t, homeDir)[profile] + "[mobile] # mine\nkey = 'site.key'\n"
 	must(t, os.WriteFile(profile, []byte(settings), 0o600))
 	before := contentsOf(t, homeDir)

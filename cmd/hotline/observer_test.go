@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -42,7 +42,7 @@ func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party)
 	}
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }
 	return &cli.Session{App: &cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: now, Lang: string(l)},
-		Session: &officer.Session{Settings: &profile.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
+		Session: &officer.Session{Settings: &home.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
 }
 
 // TestObserverIsShownAsOne: an officer sees the observers, and whether an independent witness

@@ -29,7 +29,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
@@ -158,7 +158,7 @@ func (d *openDesk) open(name string) {
 // sitDown starts an officer's console and watch, and pairs a telephone.
 func (d *openDesk) sitDown(name string) {
 	d.site = desktest.NewMobileSite(d, time.Now())
-	settings := filepath.Join(d.home(name), profile.SettingsFile)
+	settings := filepath.Join(d.home(name), home.SettingsFile)
 	old, err := os.ReadFile(settings)
 	d.must(err)
 	d.must(os.WriteFile(settings, append([]byte(d.site.Settings), old...), 0o600))

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -119,7 +119,7 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, _ func(*desk.Reply) error) error {
 		return hotline.Refuse(hotline.CodeNotFound, "")
 	}))
-	s.Settings = &profile.Settings{Prefixes: []string{"198.51.100.0/24"}}
+	s.Settings = &home.Settings{Prefixes: []string{"198.51.100.0/24"}}
 	for feed, want := range map[string]string{
 		strings.Repeat("<no json>\n", 206): "206 of 206 lines cannot be read as suricata; line 1: ",
 		"":                                 "",

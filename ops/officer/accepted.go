@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -226,7 +226,7 @@ func (s *Session) nodesOf(directories ...*hotline.SignedDirectory) (list []desk.
 	for _, d := range directories {
 		for i := range d.Nodes {
 			n := &d.Nodes[i]
-			node := desk.Node{Name: n.Name, Addr: profile.NodeAddress(s.Settings, n), Key: n.Key}
+			node := desk.Node{Name: n.Name, Addr: home.NodeAddress(s.Settings, n), Key: n.Key}
 			if slices.ContainsFunc(list, func(x desk.Node) bool { return x.Addr == node.Addr && x.Key == node.Key }) {
 				continue
 			}
@@ -243,7 +243,7 @@ func (s *Session) nodesOf(directories ...*hotline.SignedDirectory) (list []desk.
 func (s *Session) earlierAddresses(node desk.Node) (list []string) {
 	for _, d := range slices.Backward(s.Documents.Of(s.Party())) {
 		if n := d.Node(node.Name); n != nil {
-			if addr := profile.NodeAddress(s.Settings, n); addr != node.Addr && !slices.Contains(list, addr) {
+			if addr := home.NodeAddress(s.Settings, n); addr != node.Addr && !slices.Contains(list, addr) {
 				list = append(list, addr)
 			}
 		}

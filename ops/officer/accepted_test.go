@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -39,7 +39,7 @@ func TestDeskFollowsItsGroupButNeverBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &Session{Settings: &profile.Settings{Party: "XA", Home: homeDir, Documents: homeDir}, Documents: docs,
+		s := &Session{Settings: &home.Settings{Party: "XA", Home: homeDir, Documents: homeDir}, Documents: docs,
 			Client: desk.Local(desk.Officer{Name: "XA-L1", Roles: hotline.Roles}, group)}
 		defer s.Close()
 		err = s.Update(t.Context())
@@ -53,7 +53,7 @@ func TestDeskFollowsItsGroupButNeverBack(t *testing.T) {
 func TestEarlierAddressesGoWithTheNewestKey(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", t.Name()), hotlinetest.NewParty("XB", t.Name())
 	convention := hotlinetest.Amend(nil, hotlinetest.Draft(hotlinetest.Terms("crisis"), a, b), a, b)
-	s := &Session{Settings: &profile.Settings{Party: "XA"}, Documents: new(ceremony.Documents)}
+	s := &Session{Settings: &home.Settings{Party: "XA"}, Documents: new(ceremony.Documents)}
 	documents := [][]byte{convention.Raw}
 	for i, addr := range []string{"192.0.2.1:4870", "192.0.2.2:4870", "192.0.2.2:4870", "192.0.2.3:4870"} {
 		d := a.Page(uint64(i + 1))

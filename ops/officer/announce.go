@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
@@ -46,7 +46,7 @@ type OwnLists struct {
 }
 
 // OwnNetworks returns the party's networks by an officer's settings.
-func OwnNetworks(s *profile.Settings) (list []netip.Prefix) {
+func OwnNetworks(s *home.Settings) (list []netip.Prefix) {
 	for _, text := range s.Prefixes {
 		p, _ := sensor.ParsePrefix(text) // checked when the settings were read
 		list = append(list, p)

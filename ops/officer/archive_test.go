@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -67,7 +67,7 @@ func offline(t *testing.T, joins hotline.Time) (a, d *hotlinetest.Party, homes [
 		sealing, err := d.Sealing.Encrypt(keys.PurposeSealing, []byte("only for tests"), keys.TestnetCost())
 		must(err)
 		must(keys.Write(filepath.Join(homeDir, "sealing.key"), sealing))
-		must(os.WriteFile(filepath.Join(homeDir, profile.SettingsFile),
+		must(os.WriteFile(filepath.Join(homeDir, home.SettingsFile),
 			fmt.Appendf(nil, "party = 'XD'\nofficer = '%s'\nkey = 'officer.key'\nsealing = 'sealing.key'\n"+
 				"passphrase = 'file:../pass'\nsealing_passphrase = 'file:../pass'\narchive = '../archive'\nconvention = '%s'\n",
 				name, c.ID), 0o600))

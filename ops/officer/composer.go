@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -28,7 +28,7 @@ import (
 
 // Composer turns an officer's answers into unsigned statements. It has no key.
 type Composer struct {
-	profile.Profile
+	home.Profile
 	session *Session
 	query   query.Gatherer
 	sealer  Sealer
@@ -42,7 +42,7 @@ func (s *Session) Composer() *Composer {
 
 // compose gives the pure step the present time and its randomness.
 func (s *Composer) compose(from history.Material) *compose.Composer {
-	c := &compose.Composer{Profile: profile.Frozen(s.Profile), From: from, Warn: s.query.Warn}
+	c := &compose.Composer{Profile: home.Frozen(s.Profile), From: from, Warn: s.query.Warn}
 	_, _ = rand.Read(c.Salt[:]) // never fails
 	return c
 }

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -40,10 +40,10 @@ func twoConventions(t *testing.T) (w *parties, here *partyDesk, nuclear *Session
 		To: []hotline.Party{"XA"}, Body: &hotline.Networks{List: id, Part: 1, Parts: 1, Networks: texts[0]}}))
 
 	nuclear.Settings.Home = filepath.Join(here.Settings.Home, "nuclear")
-	for i, s := range []*profile.Settings{here.Settings, nuclear.Settings} {
+	for i, s := range []*home.Settings{here.Settings, nuclear.Settings} {
 		s.Pin = hotline.ID{byte(i + 1)}
 		w.must(os.MkdirAll(s.Home, 0o700))
-		w.must(os.WriteFile(filepath.Join(s.Home, profile.SettingsFile), fmt.Appendf(nil, "party = 'XA'\nconvention = '%s'\n", s.Pin), 0o600))
+		w.must(os.WriteFile(filepath.Join(s.Home, home.SettingsFile), fmt.Appendf(nil, "party = 'XA'\nconvention = '%s'\n", s.Pin), 0o600))
 	}
 	return w, here, nuclear
 }

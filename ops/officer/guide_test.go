@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -24,7 +24,7 @@ func guided(t *testing.T, post string, k hotline.Kind, given form.Answers) (*Ses
 	xa, xb := hotlinetest.NewParty("XA", "guide"), hotlinetest.NewParty("XB", "guide")
 	terms := hotlinetest.Terms("crisis")
 	terms.Threshold = 2
-	s := &Session{Settings: &profile.Settings{Party: "XA", Officer: xa.Name(post)}, Documents: new(ceremony.Documents), Key: xa.Officer(post),
+	s := &Session{Settings: &home.Settings{Party: "XA", Officer: xa.Name(post)}, Documents: new(ceremony.Documents), Key: xa.Officer(post),
 		Now: func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Minute) }}
 	for _, raw := range [][]byte{hotlinetest.Convention(terms, xa, xb).Raw, xa.Directory(1).Raw, xb.Directory(1).Raw} {
 		if err := s.Documents.Add(raw); err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/instrument"
 )
@@ -16,7 +16,7 @@ import (
 // Homes returns the directories with the settings of an officer: rootDir itself, and each directory
 // in it with settings of its own: one for each convention of the officer's party.
 func Homes(rootDir string) ([]string, error) {
-	list, err := profile.Homes(rootDir)
+	list, err := home.Homes(rootDir)
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 			slices.ContainsFunc(homes, func(other string) bool { return unlock.ConfiguredHardwareToken(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
-				o.Warn(fault.Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(dir, profile.SettingsFile),
+				o.Warn(fault.Refuse(fault.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(dir, home.SettingsFile),
 					"--passphrase is not tried on the token %q, since it may belong to another key", in.Token))
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -24,7 +24,7 @@ func TestEachConventionHasAHome(t *testing.T) {
 		}
 	}
 	for _, dir := range want {
-		if err := os.WriteFile(filepath.Join(dir, profile.SettingsFile), nil, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, home.SettingsFile), nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // Promise: with several conventions, a token is offered only the PIN that was typed for it, and
@@ -41,7 +41,7 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 				if c.tokens[i] != "" { // the PIN is asked for before the missing module is noticed
 					key = "pkcs11:token=" + c.tokens[i] + ";object=key?module-path=none.so"
 				}
-				path := filepath.Join(dir, profile.SettingsFile)
+				path := filepath.Join(dir, home.SettingsFile)
 				text, err := os.ReadFile(path)
 				if err != nil {
 					t.Fatal(err)

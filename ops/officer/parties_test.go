@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/party/ceremony"
 	_ "example.org/hotline/testnet/quick"
@@ -62,7 +62,7 @@ func newParties(t *testing.T) *parties {
 	for _, p := range all {
 		w.must(docs.Add(p.Directory(1).Raw))
 		d := &partyDesk{keys: p}
-		d.Session = &Session{Settings: &profile.Settings{Party: string(p.Code), Officer: p.Name("O1"), Home: t.TempDir()}, Documents: docs,
+		d.Session = &Session{Settings: &home.Settings{Party: string(p.Code), Officer: p.Name("O1"), Home: t.TempDir()}, Documents: docs,
 			Key: p.Officer("O1"), Now: func() time.Time { return time.UnixMilli(int64(w.now)) },
 			Client: desk.Local(desk.Officer{Name: p.Name("O1"), Roles: hotline.Roles}, d)}
 		w.must(d.Identify())

@@ -7,13 +7,13 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/group"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 )
 
 // Profile returns the officer's identity and rights. It has neither key nor network.
-func (s *Session) Profile() *profile.Profile {
-	p := profile.New(s.Settings, s.Documents, s.Self, s.Now, s.reportNonFatalError)
+func (s *Session) Profile() *home.Profile {
+	p := home.New(s.Settings, s.Documents, s.Self, s.Now, s.reportNonFatalError)
 	return &p
 }
 

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -72,7 +72,7 @@ func (l *shortLog) session(t *testing.T) (s *Session, b, c *hotlinetest.Party) {
 			t.Fatal(err)
 		}
 	}
-	s = &Session{Settings: &profile.Settings{Party: "XA"}, Documents: docs, Now: func() time.Time {
+	s = &Session{Settings: &home.Settings{Party: "XA"}, Documents: docs, Now: func() time.Time {
 		return time.UnixMilli(int64(hotlinetest.Epoch) + 3600_000)
 	},
 		Client: desk.Local(desk.Officer{Name: "XA-L1", Roles: hotline.Roles}, l)}

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/archive"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/ceremony"
@@ -27,7 +27,7 @@ const missingDirectory = "put the newest one there: hotline documents lists it o
 // Session holds an officer's unlocked key, the verified documents and the connection to our group.
 // Its parts do the work; see the package comment. Verifying needs only Documents.
 type Session struct {
-	Settings  *profile.Settings
+	Settings  *home.Settings
 	Documents *ceremony.Documents // verified conventions and directories
 	// Key signs TLS handshakes and statements. If it is an io.Closer, Close closes it.
 	Key    keys.Signer
@@ -80,7 +80,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	o.setDefaults()
 	s := &Session{Now: o.Now, Warn: o.Warn, register: query.NewRegister()}
 	var err error
-	if s.Settings, err = profile.LoadSettings(o.Home); err != nil {
+	if s.Settings, err = home.LoadSettings(o.Home); err != nil {
 		return nil, err
 	}
 	if o.Known {
@@ -99,7 +99,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	}
 	dialer := o.Dialer
 	if dialer.Proxy, err = s.Settings.Proxy.Open(); err != nil {
-		return nil, fault.Refuse(fault.CodeFile, profile.CorrectSettings, "%s: %v", filepath.Join(o.Home, profile.SettingsFile), err)
+		return nil, fault.Refuse(fault.CodeFile, home.CorrectSettings, "%s: %v", filepath.Join(o.Home, home.SettingsFile), err)
 	}
 	if s.Key, err = unlock.Key(s.Settings, unlock.Prompts{Passphrase: o.Passphrase, Ask: o.Ask, Keep: o.Keep, Warn: o.Warn}); err != nil {
 		return nil, err
@@ -181,8 +181,8 @@ func (s *Session) Renewed(ctx context.Context) (*Session, error) {
 
 // Load reads the settings and the documents in an officer's home directory. It needs neither key
 // nor network.
-func Load(homeDir string) (*profile.Settings, *ceremony.Documents, error) {
-	settings, err := profile.LoadSettings(homeDir)
+func Load(homeDir string) (*home.Settings, *ceremony.Documents, error) {
+	settings, err := home.LoadSettings(homeDir)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -231,7 +231,7 @@ func (s *Session) Identify() error {
 			own.Number, own.Party, s.Settings.Key)
 	}
 	if s.Self.Name != s.Settings.Officer {
-		return fault.Refuse(fault.CodeKey, profile.CorrectSettings, "the key in %s belongs to %s, the settings say %s",
+		return fault.Refuse(fault.CodeKey, home.CorrectSettings, "the key in %s belongs to %s, the settings say %s",
 			s.Settings.Key, s.Self.Name, s.Settings.Officer)
 	}
 	return nil
@@ -247,7 +247,7 @@ func (s *Session) storeDocument(raw []byte) error {
 func (s *Session) openArchive(o *Options) (*desk.Client, error) {
 	settings := s.Settings
 	if settings.Sealing == "" {
-		return nil, fault.Refuse(fault.CodeKey, profile.CorrectSettings,
+		return nil, fault.Refuse(fault.CodeKey, home.CorrectSettings,
 			"%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
 	}
 	pass, err := keys.Passphrase(settings.SealingPassphrase, o.Ask)

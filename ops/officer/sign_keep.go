@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -65,7 +65,7 @@ func (s *Signer) submitAndKeep(ctx context.Context, req *desk.SubmitRequest) (*d
 // needs none of them.
 type keptCopy struct {
 	kept.Record
-	key   *homekey.SealingKey
+	key   *home.SealingKey
 	basis [2]struct { // of a warning: its detection and its assessment
 		statement *hotline.Statement
 		body      hotline.Body
@@ -75,7 +75,7 @@ type keptCopy struct {
 // gather starts the requests for the parts of a record.
 func (s *Signer) gather(ctx context.Context, wg *sync.WaitGroup, c *keptCopy) {
 	h := &c.Statement.Header
-	wg.Go(func() { c.key, _ = homekey.FetchKey(ctx, s.HomeKeys(), homekey.ForSubmitted) })
+	wg.Go(func() { c.key, _ = home.FetchKey(ctx, s.HomeKeys(), home.ForSubmitted) })
 	if h.Kind == hotline.KindAlert {
 		for n, id := range []hotline.ID{h.Case.ID, *h.Re} {
 			wg.Go(func() { _, c.basis[n].statement, c.basis[n].body, _ = s.Read(ctx, id.String()) })

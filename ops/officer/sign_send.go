@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
@@ -68,13 +68,13 @@ func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*v
 const pendingDir = "unsettled"
 
 // pendingPath returns the file that holds a submission until its outcome is known.
-func pendingPath(s *profile.Profile, id hotline.ID) string {
+func pendingPath(s *home.Profile, id hotline.ID) string {
 	return filepath.Join(s.Settings.Home, pendingDir, id.String())
 }
 
 // Pending returns the signed statement with this id if the outcome of its submission is unknown,
 // and otherwise nil. Sending it again settles that.
-func Pending(s *profile.Profile, id hotline.ID) *hotline.Statement {
+func Pending(s *home.Profile, id hotline.ID) *hotline.Statement {
 	st, _ := readPendingStatement(pendingPath(s, id)) // ResubmitPending reports a damaged file
 	return st
 }

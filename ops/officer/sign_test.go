@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/party/ceremony"
@@ -48,7 +48,7 @@ func newBed(t *testing.T) *bed {
 	t.Cleanup(client.Close)
 	b.key = all[0].Officer("O1")
 	b.Signer.Log = &query.Log{Conn: &group.Connection{Client: client, Warn: ignore}, Warn: ignore,
-		Profile: profile.New(&profile.Settings{Party: "XA", Home: t.TempDir()}, docs, docs.Directory("XA").Officer(b.key.Public().ID()),
+		Profile: home.New(&home.Settings{Party: "XA", Home: t.TempDir()}, docs, docs.Directory("XA").Officer(b.key.Public().ID()),
 			func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }, ignore)}
 	return b
 }

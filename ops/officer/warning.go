@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 )
@@ -62,7 +62,7 @@ type Warning struct {
 	Due       hotline.Time
 	Automatic bool
 
-	profile  *profile.Profile
+	profile  *home.Profile
 	source   *guide.Source
 	from     history.Material // with the planned Steps in its case
 	proposed bool             // made by PlanWarningWithDefaults

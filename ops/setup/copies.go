@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // differingCopy is a file of a node or an officer that differs from the party's file from which
@@ -103,7 +103,7 @@ func (h *handout) findDifferingCopies() map[string][]differingCopy {
 	}
 	for _, o := range h.ourDirectory().Officers {
 		if settings, _, err := officer.Load(h.pathInFolder(o.Name)); err == nil && !slices.Equal(networks, settings.Prefixes) {
-			add(NetworksFile, h.pathInFolder(o.Name, profile.SettingsFile), func(path string) error {
+			add(NetworksFile, h.pathInFolder(o.Name, home.SettingsFile), func(path string) error {
 				return editTOML(path, profileHead, func(t table) { t["prefixes"] = networks })
 			})
 		}

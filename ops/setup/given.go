@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
@@ -169,7 +169,7 @@ func (h *handout) checkEnvelopeAddressFlags(addressByParty map[string]string) er
 		for _, o := range h.directoryFile.Officers {
 			homeDir := h.pathInFolder(roleNameFromPath(o.Key))
 			if settings, _, err := officer.Load(homeDir); err != nil || !equalOrBothNone(address, settings.SendTo[party]) {
-				return optionConflictError("--send-to "+party, filepath.Join(homeDir, profile.SettingsFile),
+				return optionConflictError("--send-to "+party, filepath.Join(homeDir, home.SettingsFile),
 					"write the address under [send_to] in that file of each officer")
 			}
 		}

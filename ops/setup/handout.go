@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/sensor"
@@ -237,7 +237,7 @@ func (h *handout) writeOfficerHome(publicKeyPath string) error {
 			return err
 		}
 	}
-	if err := writeTOML(filepath.Join(dir, profile.SettingsFile), profileHead, settings, createIfMissing); err != nil {
+	if err := writeTOML(filepath.Join(dir, home.SettingsFile), profileHead, settings, createIfMissing); err != nil {
 		return err
 	}
 	if err := h.storeDeskDocuments(dir); err != nil {
@@ -252,7 +252,7 @@ func (h *handout) writeOfficerHome(publicKeyPath string) error {
 	}
 	if !held {
 		h.People.Tell("    %s: the home of officer %s, who holds the key elsewhere: write its location in %s",
-			dir, name, filepath.Join(dir, profile.SettingsFile))
+			dir, name, filepath.Join(dir, home.SettingsFile))
 		return nil
 	}
 	h.People.Tell("    %s: the home of officer %s", dir, name)
@@ -338,11 +338,11 @@ func (h *handout) askEnvelopeDestinations() error {
 		given[code] = address
 	}
 	if !slices.ContainsFunc(h.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
-		there, _ := exists(h.pathInFolder(roleNameFromPath(o.Key), profile.SettingsFile))
+		there, _ := exists(h.pathInFolder(roleNameFromPath(o.Key), home.SettingsFile))
 		return !there && !h.away[roleNameFromPath(o.Key)]
 	}) {
 		h.People.Tell("    The officers' settings stay as they are: [send_to] in %s says where envelopes go",
-			profile.SettingsFile)
+			home.SettingsFile)
 		return h.checkEnvelopeAddressFlags(given)
 	}
 	h.sendTo = map[string]string{}

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -83,14 +83,14 @@ func (j *officerJobs) updateKeyLocation(sourceDir, name string, isSameKey bool) 
 // updateKeySetting changes the settings in an officer's home if the old or the new key is in a
 // token. address is "" for a file. It edits single lines, to keep what people have written.
 func (j *officerJobs) updateKeySetting(name, address string) error {
-	path := j.pathInFolder(name, profile.SettingsFile)
+	path := j.pathInFolder(name, home.SettingsFile)
 	text, err := chain.ReadFile(path, maxCopied)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // writeOfficerHome makes them
 	} else if err != nil {
 		return err
 	}
-	var before, after profile.Settings
+	var before, after home.Settings
 	place := cmp.Or(address, name+ceremony.KeyExt)
 	_, err = strict.Read(text, maxCopied, &before)
 	staysAFile := address == "" && !token.IsAddress(before.Key)

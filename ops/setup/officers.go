@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -364,7 +364,7 @@ func (j *officerJobs) officerFolderHandoverSteps(officerName string) []Step {
 	text := "After the import, give the folder " + j.pathInFolder(officerName) + " to that officer, and keep no copy."
 	if held, err := homeHasKey(j.pathInFolder(officerName)); err != nil || !held {
 		text += " The officer puts their own key into it as " + officerName + ceremony.KeyExt +
-			", or names its location in " + profile.SettingsFile + "."
+			", or names its location in " + home.SettingsFile + "."
 	}
 	if !j.cannotAnswerPages(officerName) {
 		text += " The officer installs it with hotline console " + officerName + "."

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/quick"
 )
@@ -234,7 +234,7 @@ func TestFolderFollowsTheKey(t *testing.T) {
 	quick.Omit(t, "runs setup or its jobs many times")
 	a, _ := setUp(t, false)
 	homeDir := filepath.Join(a, "XA-O1")
-	path := filepath.Join(homeDir, profile.SettingsFile)
+	path := filepath.Join(homeDir, home.SettingsFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

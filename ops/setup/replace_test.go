@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -141,7 +141,7 @@ func TestOldNodeIsNotTakenForTheNew(t *testing.T) {
 func TestSettingsNameTheToken(t *testing.T) {
 	a, _ := setUp(t, false)
 	homeDir, address := filepath.Join(a, "XA-O1"), "pkcs11:token=card;object=XA-O1?module-path=/usr/lib/card.so"
-	for _, name := range []string{"XA-O1.key", profile.SettingsFile} {
+	for _, name := range []string{"XA-O1.key", home.SettingsFile} {
 		if err := os.Remove(filepath.Join(homeDir, name)); err != nil {
 			t.Fatal(err)
 		}

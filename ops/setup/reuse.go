@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -29,7 +29,7 @@ func (f *folder) markKeysUsed() error {
 // refuseUsedKeys refuses keys of the group, a node or an officer that have served another
 // convention. A checkpoint names no convention, so a peer could replay one and stop the node.
 func (f *folder) refuseUsedKeys() error {
-	for _, pattern := range []string{"*/" + servesFile, "*/" + ConfigFile, "*/" + profile.SettingsFile,
+	for _, pattern := range []string{"*/" + servesFile, "*/" + ConfigFile, "*/" + home.SettingsFile,
 		kitDir + "/*/" + ConfigFile} {
 		files, _ := fs.Glob(os.DirFS(f.Dir), pattern) // the pattern is valid
 		for _, file := range files {

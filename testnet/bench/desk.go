@@ -14,7 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/testnet/network"
 )
 
@@ -163,7 +163,7 @@ func moveDesksBehind(p *network.Party, lines *network.UDPProxies) error {
 		list = append(list, fmt.Sprintf("%q", n.Name+"="+addr))
 	}
 	for _, o := range p.Officers {
-		path := filepath.Join(o.Home, profile.SettingsFile)
+		path := filepath.Join(o.Home, home.SettingsFile)
 		settings, err := os.ReadFile(path)
 		if err != nil {
 			return err

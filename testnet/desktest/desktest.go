@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/virtual"
 )
@@ -106,7 +106,7 @@ func SessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotli
 	})
 	homeDir := t.TempDir()
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 1000) }
-	s := &officer.Session{Settings: &profile.Settings{Party: "XA", Officer: "XA-O1", Documents: homeDir, Home: homeDir},
+	s := &officer.Session{Settings: &home.Settings{Party: "XA", Officer: "XA-O1", Documents: homeDir, Home: homeDir},
 		Documents: docs, Key: key, Client: client, Now: now}
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)
@@ -125,7 +125,7 @@ func Offline(t *testing.T) (s *officer.Session, a, b *hotlinetest.Party) {
 		}
 	}
 	now := func() time.Time { return hotlinetest.Epoch.Std() }
-	return &officer.Session{Settings: &profile.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}, a, b
+	return &officer.Session{Settings: &home.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}, a, b
 }
 
 // Statuses lists every status of a statement.

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // deskPorts is the number of ports that a party's desks use in turn. Each costs a queue.
@@ -36,7 +36,7 @@ func (p *Party) OpenDesk(post string) (*officer.Session, error) {
 		settings := fmt.Sprintf("party = %q\nofficer = %q\nkey = 'officer.key'\ndocuments = '../documents'\nconvention = %q\n",
 			p.Code, p.Name(post), p.Convention.ID)
 		settings += fmt.Sprintf("prefixes = ['%s', '%s']\n", p.Networks()[0], p.Networks()[1])
-		p.World.Must(os.WriteFile(filepath.Join(homeDir, profile.SettingsFile), []byte(settings), 0o600))
+		p.World.Must(os.WriteFile(filepath.Join(homeDir, home.SettingsFile), []byte(settings), 0o600))
 	}
 	return officer.Open(context.Background(), officer.Options{Home: homeDir, Known: true, Now: p.World.Clock,
 		Dialer: desk.Dialer{Network: p},

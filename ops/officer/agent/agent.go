@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // locked returns the failure of a key that the agent no longer signs with.
@@ -276,7 +276,7 @@ func mayHaveUnlockedKey(homeDir string) bool {
 		_, err := os.Lstat(filepath.Join(homeDir, name))
 		return !errors.Is(err, os.ErrNotExist)
 	}
-	return exists(agentDir) || exists(profile.SettingsFile)
+	return exists(agentDir) || exists(home.SettingsFile)
 }
 
 func lockAgent(home string) (wasUnlocked bool, _ error) {

@@ -24,8 +24,8 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -389,7 +389,7 @@ func (a *archive) verifyStatement(st *hotline.Statement) error {
 				"statement %s is acknowledged already", h.Re.Short())
 		}
 	}
-	return st.Verify(signers.KeyFinder(a.docs, h.From))
+	return st.Verify(home.KeyFinder(a.docs, h.From))
 }
 
 func (a *archive) draftPath(id hotline.ID) string { return filepath.Join(a.Dir, draftDir, id.String()) }

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/signers"
+	"example.org/hotline/ops/officer/home"
 )
 
 // This file writes and reads what couriers carry for a party without a log (SPEC §5.5, §9.7).
@@ -144,7 +144,7 @@ func (a *archive) verifyDelivery(d *hotline.Delivery) (*hotline.Statement, error
 		return nil, hotline.Refuse(hotline.CodeNeed, "directory %d of %s is not here", sender.Sent.Directory, from)
 	}
 	directory := a.docs.Directories[from][i]
-	if err := st.Verify(signers.KeyFinder(a.docs, from)); err != nil {
+	if err := st.Verify(home.KeyFinder(a.docs, from)); err != nil {
 		return nil, err
 	}
 	if err := directory.CheckAuthors(st, sender.Time); err != nil {

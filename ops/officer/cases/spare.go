@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -141,7 +141,7 @@ func warnOfSkipped(s *Reader, list *spared.List) {
 // addSpared gives a report our own list, the members' nodes that its values cover, and the values
 // that may do harm although they are not spared.
 func (s *Reader) addSpared(ctx context.Context, it *desk.InboxItem, st *hotline.Statement, r *indicators.Report) error {
-	r.Spared = profile.SparedList(s.Settings)
+	r.Spared = home.SparedList(s.Settings)
 	texts := slices.Concat(r.Indicators, r.Networks)
 	for _, x := range r.Typed {
 		texts = append(texts, x.Value)

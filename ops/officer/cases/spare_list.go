@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // MarkSpared returns the list of a flood that st has brought, with a last column that says why a
@@ -25,7 +25,7 @@ func MarkSpared(ctx context.Context, s *Reader, st *hotline.Statement, list []by
 		return reading.MarkList(list, slices.Repeat([]string{strings.ToLower(status.String())}, len(sources))), nil
 	}
 
-	ours := profile.SparedList(s.Settings)
+	ours := home.SparedList(s.Settings)
 	if err := ours.Err(); err != nil {
 		return nil, err
 	}

@@ -15,15 +15,15 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
 
 // Composer makes the messages of one officer at one instant.
 type Composer struct {
-	profile.Profile
+	home.Profile
 	From history.Material
 	Salt hotline.ID  // random, for a question to all
 	Warn func(error) // is told which parties are left out

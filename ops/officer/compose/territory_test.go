@@ -11,7 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // BenchmarkOwnNetworks measures what a large state's own networks add to the reading of a log.
@@ -28,11 +28,11 @@ func BenchmarkOwnNetworks(b *testing.B) {
 		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 	}
 	for _, count := range []int{1, 40_000} {
-		settings := new(profile.Settings)
+		settings := new(home.Settings)
 		for i := range count {
 			settings.Prefixes = append(settings.Prefixes, fmt.Sprintf("10.%d.%d.0/24", i/256, i%256))
 		}
-		c := Composer{Profile: profile.New(settings, nil, nil, time.Now, nil)}
+		c := Composer{Profile: home.New(settings, nil, nil, time.Now, nil)}
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			before := processorTime()
 			for b.Loop() {

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/config"
 	_ "example.org/hotline/testnet/quick"
 )
@@ -177,7 +177,7 @@ func (b *bed) session(g *fakeGroup, post string) *officer.Session {
 	if g.relay != nil {
 		settings += fmt.Sprintf("node = ['XA-1=%s']\n", g.relay.addr)
 	}
-	b.must(os.WriteFile(filepath.Join(homeDir, profile.SettingsFile), []byte(settings), 0o600))
+	b.must(os.WriteFile(filepath.Join(homeDir, home.SettingsFile), []byte(settings), 0o600))
 	s, err := officer.Open(b.Context(), officer.Options{Home: homeDir, Now: b.Now, Warn: func(err error) { b.Error(err) },
 		Ask: func(string) ([]byte, error) { return []byte(passphrase), nil }})
 	b.must(err)

@@ -25,7 +25,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/console/internal/write"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 )
 
@@ -211,9 +211,9 @@ func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[s
 		if !known {
 			continue // every page tells of a group that does not answer
 		}
-		var earlier []homekey.SealingKey
+		var earlier []home.SealingKey
 		if first {
-			earlier, _ = homekey.FetchEarlierKeys(ctx, i.Log().HomeKeys(), homekey.ForForms) // SetKey names the forms that stay closed
+			earlier, _ = home.FetchEarlierKeys(ctx, i.Log().HomeKeys(), home.ForForms) // SetKey names the forms that stay closed
 		}
 		first = false
 		if err := c.site.Unsent.SetKey(i.Name, key, earlier...); err != nil {
@@ -226,7 +226,7 @@ func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.FormsKey,
 	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
 		return unsent.FormsKey{None: true}, true
 	}
-	secret, err := homekey.FetchKey(ctx, i.Log().HomeKeys(), homekey.ForForms)
+	secret, err := home.FetchKey(ctx, i.Log().HomeKeys(), home.ForForms)
 	if err != nil || secret == nil {
 		return key, false
 	}

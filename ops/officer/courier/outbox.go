@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/view"
@@ -27,7 +27,7 @@ import (
 // outbox holds the paths of the files in the outbox.
 type outbox []string
 
-func readOutbox(p *profile.Profile) (o outbox, err error) {
+func readOutbox(p *home.Profile) (o outbox, err error) {
 	dir, err := filepath.Abs(filepath.Join(p.Settings.Home, outDir))
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func colleagueWhoSignedLast(ctx context.Context, s *query.Log, id hotline.ID) ([
 
 // CommandToCarry returns the command that ends a duty to deliver to a party without nodes. It
 // returns "" for any other duty.
-func CommandToCarry(p *profile.Profile, d *desk.DutyView) string {
+func CommandToCarry(p *home.Profile, d *desk.DutyView) string {
 	if d.Class != hotline.DutyDeliver || !HasNoNodes(p, d.Peer) {
 		return ""
 	}
@@ -139,13 +139,13 @@ func CommandToCarry(p *profile.Profile, d *desk.DutyView) string {
 }
 
 // HasNoNodes reports whether a party is known to have no nodes.
-func HasNoNodes(p *profile.Profile, party hotline.Party) bool {
+func HasNoNodes(p *home.Profile, party hotline.Party) bool {
 	d := p.Documents.Directory(party)
 	return d != nil && !d.KeepsLog()
 }
 
 // Uncarried returns the parties for which a file of a case still waits here.
-func Uncarried(p *profile.Profile, c *view.CaseSummary) (parties []hotline.Party) {
+func Uncarried(p *home.Profile, c *view.CaseSummary) (parties []hotline.Party) {
 	for i := range c.Owed {
 		if d := &c.Owed[i]; CommandToCarry(p, d) != "" {
 			parties = append(parties, d.Peer)

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -82,17 +82,17 @@ func (a *act) jobOf(p hotline.Party) *job {
 // store holds the acts of one officer, sealed.
 type store struct {
 	dir     string
-	key     *homekey.SealingKey  // nil if the group gives no key; nothing is kept then
-	earlier []homekey.SealingKey // these only open
-	loaded  map[string][]byte    // the files that load has read, by name
+	key     *home.SealingKey  // nil if the group gives no key; nothing is kept then
+	earlier []home.SealingKey // these only open
+	loaded  map[string][]byte // the files that load has read, by name
 }
 
 func openStore(ctx context.Context, s *officer.Session) (st *store, err error) {
 	st = &store{dir: filepath.Join(s.Settings.Home, keptDir), loaded: map[string][]byte{}}
-	if st.key, err = homekey.FetchKey(ctx, s.Log().HomeKeys(), homekey.ForFloods); st.key == nil {
+	if st.key, err = home.FetchKey(ctx, s.Log().HomeKeys(), home.ForFloods); st.key == nil {
 		return st, err
 	}
-	st.earlier, err = homekey.FetchEarlierKeys(ctx, s.Log().HomeKeys(), homekey.ForFloods)
+	st.earlier, err = home.FetchEarlierKeys(ctx, s.Log().HomeKeys(), home.ForFloods)
 	return st, err
 }
 
@@ -120,7 +120,7 @@ func (st *store) load(name string) (*act, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	text := homekey.Unseal(name, sealed, append([]homekey.SealingKey{*st.key}, st.earlier...)...)
+	text := home.Unseal(name, sealed, append([]home.SealingKey{*st.key}, st.earlier...)...)
 	if text == nil {
 		return nil, fault.Say(hotline.CodeUnreadable, "give the log again", "flood-kept-unread")
 	}

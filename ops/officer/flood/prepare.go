@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -146,7 +146,7 @@ func checkChoice(s *officer.Session, l *Log, c Choice) (status hotline.Status, e
 		}
 	}
 	if err := cmp.Or(checkDoubts(l.Doubts), form.ParseCodeInto(c.Answers, schema.Status, form.StatusWords, &status),
-		profile.SparedList(s.Settings).Err()); err != nil {
+		home.SparedList(s.Settings).Err()); err != nil {
 		return 0, err
 	}
 	// As in a pasted text, a status is never taken from words that an attacker may have shaped.
@@ -173,7 +173,7 @@ type divider struct {
 }
 
 func (d *divider) ownersOfSources() reading.AddressOwners {
-	spared := profile.SparedList(d.log.Settings)
+	spared := home.SparedList(d.log.Settings)
 	return reading.AddressOwners{Self: d.log.Party(), Of: d.claims.owners(d.Ignore).Of, IsSpared: func(addr netip.Addr) bool {
 		why, _ := spared.Network(netip.PrefixFrom(addr, addr.BitLen()), nil)
 		return why != ""

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -352,7 +352,7 @@ func TestFloodNamesTheStateOfAnotherConvention(t *testing.T) {
 	withFloods(t, func(b *flooded) {
 		other := filepath.Join(b.drafter.Settings.Home, "nuclear")
 		b.must(os.Mkdir(other, 0o700))
-		b.must(os.WriteFile(filepath.Join(other, profile.SettingsFile),
+		b.must(os.WriteFile(filepath.Join(other, home.SettingsFile),
 			fmt.Appendf(nil, "party = 'XB'\nconvention = '%s'\n", hotline.ID{1}), 0o600))
 		b.must(os.WriteFile(filepath.Join(other, "networks-received.json"), []byte(`{"XD": "100.40.0.0/24\n"}`), 0o600))
 		log := strings.ReplaceAll(logOfNow(), networks["XC"], "100.40.0")

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // Promise: a saved list marks what its receiver spares, in a column at the end, or is not saved. The
@@ -27,7 +27,7 @@ func TestSavedListMarksSparedSources(t *testing.T) {
 		b.releaseOnce()
 		time.Sleep(time.Minute)
 		homeDir := b.states["XA"].Settings.Home
-		ownList, settings := filepath.Join(homeDir, "spared.txt"), filepath.Join(homeDir, profile.SettingsFile)
+		ownList, settings := filepath.Join(homeDir, "spared.txt"), filepath.Join(homeDir, home.SettingsFile)
 		text, err := os.ReadFile(settings)
 		b.must(err)
 		b.must(os.WriteFile(settings, append([]byte("spared = 'spared.txt'\n"), text...), 0o600))

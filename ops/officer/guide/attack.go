@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -121,7 +121,7 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 }
 
 // AttackIn returns what the addresses of rows say. owners and the hit of the rows may be nil.
-func AttackIn(p *profile.Profile, owners *history.Owners, rows []hotline.TrafficRow, h *hotline.Hit) *Attack {
+func AttackIn(p *home.Profile, owners *history.Owners, rows []hotline.TrafficRow, h *hotline.Hit) *Attack {
 	a := &Attack{Rows: rows, self: p.Party(), suite: p.Convention().Suite, Hit: h}
 	if owners == nil {
 		owners = new(history.Owners)

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -41,7 +41,7 @@ func assessed(t *testing.T, label string) *compose.Composer {
 	}
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Hour) }
 	s := &compose.Composer{From: history.Material{Case: history.OfHit("XA", nil), Owners: new(history.Owners)},
-		Profile: profile.New(&profile.Settings{Party: "XA"}, docs, docs.Directory("XA").OfficerByName("XA-O1"), now, nil)}
+		Profile: home.New(&home.Settings{Party: "XA"}, docs, docs.Directory("XA").OfficerByName("XA-O1"), now, nil)}
 	s.From.Owners.AddList("XB", []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")})
 	s.From.Owners.AddList("XC", []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")})
 	planOf(t, s, hotline.KindDetection, form.Answers{"tlp": {label},

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
@@ -66,7 +66,7 @@ func newMemoryDeskUnder(t *testing.T, suite uint64) *memoryDesk {
 	w, err := worlds[suite]()
 	d := &memoryDesk{T: t, parties: w.parties, now: hotlinetest.Epoch + 3_600_000, status: desk.StatusView{Party: "XA"}}
 	d.must(err)
-	d.session = &officer.Session{Settings: &profile.Settings{Party: "XA", Officer: "XA-O1", Home: t.TempDir()},
+	d.session = &officer.Session{Settings: &home.Settings{Party: "XA", Officer: "XA-O1", Home: t.TempDir()},
 		Documents: w.documents, Key: w.parties["XA"].Officer("O1"), Client: desk.Local(desk.Officer{Roles: hotline.Roles}, d),
 		Now: func() time.Time { return time.UnixMilli(int64(d.now)) }}
 	d.must(d.session.Identify())

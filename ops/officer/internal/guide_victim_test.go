@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -157,7 +157,7 @@ func TestCorrectionUnblocksNoOtherSource(t *testing.T) {
 		d.say("XA", "XB", hotline.KindInquiry, again, toStop, inCaseOf(request), withLabel(c.label))
 		m := d.fillForm(hotline.KindSupplement, request, takingBack(firstSource))
 		s := d.session
-		further, err := (&compose.Composer{Profile: profile.New(s.Settings, s.Documents, s.Self, s.Now, nil)}).Relistings(m)
+		further, err := (&compose.Composer{Profile: home.New(s.Settings, s.Documents, s.Self, s.Now, nil)}).Relistings(m)
 		d.must(err)
 		var all, amber []string
 		for _, x := range append(further, m) {

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/testnet/desktest"
@@ -54,8 +54,8 @@ func checkSignedLabels(t *testing.T, holdsBack func(hotline.TLP) bool) {
 	}
 }
 
-func profileOf(s *officer.Session) profile.Profile {
-	return profile.New(s.Settings, s.Documents, s.Self, s.Now, func(error) {})
+func profileOf(s *officer.Session) home.Profile {
+	return home.New(s.Settings, s.Documents, s.Self, s.Now, func(error) {})
 }
 
 // Promise: the strict label of a pasted text is proposed for the request that is made from it.

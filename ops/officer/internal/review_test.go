@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ceremony"
@@ -25,7 +25,7 @@ import (
 // as a harmless text to XB.
 type scene struct {
 	review.Part
-	signer profile.Profile
+	signer home.Profile
 	xa     *hotlinetest.Party
 }
 
@@ -36,7 +36,7 @@ func newScene(t *testing.T) *scene {
 	if err := errors.Join(docs.Add(convention.Raw), docs.Add(x.xa.Directory(1).Raw)); err != nil {
 		t.Fatal(err)
 	}
-	x.signer = profile.New(&profile.Settings{Party: "XA"}, docs, docs.Directory("XA").Officer(x.key("O1")),
+	x.signer = home.New(&home.Settings{Party: "XA"}, docs, docs.Directory("XA").Officer(x.key("O1")),
 		func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }, func(error) {})
 	x.Message = textInCase(hotline.TLPAmber, "XB", "Words.")
 	x.Around.Case, x.Around.Owners = x.known().Case, x.known().Owners

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/signers"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -32,7 +32,7 @@ func TestDeskNamesWhoReplacedARootKey(t *testing.T) {
 		t.Helper()
 		h := hotline.Header{From: "XC", Directory: 1}
 		h.Authors = append(h.Authors, from.Officer("O1").Public().ID())
-		if got := signers.KeyNamers(docs, &h); !slices.Equal(got, namers) {
+		if got := home.KeyNamers(docs, &h); !slices.Equal(got, namers) {
 			t.Errorf("the key was named by %v, want %v", got, namers)
 		}
 	}

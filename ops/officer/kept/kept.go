@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -96,13 +96,13 @@ func (b Bodies) Of(st *hotline.Statement) hotline.Body {
 
 // SealBodies stores bodies in the record. A desk cannot open the statement itself: only nodes can,
 // and they open only what they hold.
-func (r *Record) SealBodies(key *homekey.SealingKey, b Bodies) {
+func (r *Record) SealBodies(key *home.SealingKey, b Bodies) {
 	r.Bodies = key.Seal(r.Statement.ID.String(), hotline.MustMarshal(b))
 }
 
 // OpenBodies returns the bodies, or nil if none of the keys has sealed them.
-func (r *Record) OpenBodies(candidates ...homekey.SealingKey) (b Bodies) {
-	plain := homekey.Unseal(r.Statement.ID.String(), r.Bodies, candidates...)
+func (r *Record) OpenBodies(candidates ...home.SealingKey) (b Bodies) {
+	plain := home.Unseal(r.Statement.ID.String(), r.Bodies, candidates...)
 	if hotline.Unmarshal(plain, &b, maxFile) != nil {
 		return nil
 	}

@@ -10,8 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/homes"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // The lists of networks are in the log, which only that convention's key can read. So an officer
@@ -23,7 +22,7 @@ const (
 
 // KeepNetworks fetches the lists of networks for their copy. With one convention it reads nothing.
 func (s *Log) KeepNetworks(ctx context.Context) (err error) {
-	if homes.OthersOfParty(s.Settings.Home) != nil {
+	if home.OthersOfParty(s.Settings.Home) != nil {
 		_, _, err = s.NetworksByParty(ctx)
 	}
 	return err
@@ -31,7 +30,7 @@ func (s *Log) KeepNetworks(ctx context.Context) (err error) {
 
 // writeNetworksCopy renews the copy of the other states' lists, if another convention can use it.
 func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
-	if homes.OthersOfParty(s.Settings.Home) == nil {
+	if home.OthersOfParty(s.Settings.Home) == nil {
 		return nil
 	}
 	others := map[hotline.Party]hotline.NetworkText{}
@@ -52,8 +51,8 @@ func writeNetworksCopy(s *Log, lists map[hotline.Party]*NetworkList) error {
 }
 
 // OtherConventions reads the copies in the officer's other folders.
-func OtherConventions(s *profile.Settings) (list []*history.OtherConvention) {
-	for _, home := range homes.OthersOfParty(s.Home) {
+func OtherConventions(s *home.Settings) (list []*history.OtherConvention) {
+	for _, home := range home.OthersOfParty(s.Home) {
 		list = append(list, &history.OtherConvention{Name: home.Label(), Home: home.Dir,
 			Owners: readNetworksCopy(home.Dir)})
 	}

@@ -18,15 +18,15 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 )
 
 // Log reads statements, cases, drafts and hits from our group, and verifies them. Only
 // [Log.RepeatSuspensions] changes anything there.
 type Log struct {
-	profile.Profile
+	home.Profile
 	Conn *group.Connection
 	Warn func(error) // reports a problem that does not stop the operation, and ignores nil
 	// Register is shared by the list of open business and the reviews. It may be nil.

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/view"
 )
@@ -29,8 +29,8 @@ const confirmTimeout = 10 * time.Second
 func (s *Log) Kept() kept.Store { return kept.In(s.Settings.Home) }
 
 // HomeKeys returns the source of the keys that seal this officer's files.
-func (s *Log) HomeKeys() homekey.KeySource {
-	return homekey.KeySource{Client: s.Conn.Client, Directories: s.Documents.Of(s.Party()), Officer: s.Self.Name, Key: s.Self.Key}
+func (s *Log) HomeKeys() home.KeySource {
+	return home.KeySource{Client: s.Conn.Client, Directories: s.Documents.Of(s.Party()), Officer: s.Self.Name, Key: s.Self.Key}
 }
 
 func (s *Log) keptRecords() ([]*kept.Record, error) {
@@ -301,11 +301,11 @@ func (s *Log) FindLost(prefix string) (*kept.Record, error) {
 
 // KeysOfKept returns the keys that may open the bodies of records: that of the officer's present
 // key, and those of earlier ones. There are none for a role that reads no bodies.
-func (s *Log) KeysOfKept(ctx context.Context) ([]homekey.SealingKey, error) {
-	key, err := homekey.FetchKey(ctx, s.HomeKeys(), homekey.ForSubmitted)
+func (s *Log) KeysOfKept(ctx context.Context) ([]home.SealingKey, error) {
+	key, err := home.FetchKey(ctx, s.HomeKeys(), home.ForSubmitted)
 	if key == nil {
 		return nil, err
 	}
-	earlier, err := homekey.FetchEarlierKeys(ctx, s.HomeKeys(), homekey.ForSubmitted)
+	earlier, err := home.FetchEarlierKeys(ctx, s.HomeKeys(), home.ForSubmitted)
 	return append(earlier, *key), err
 }

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/signers"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -74,7 +74,7 @@ func (s *Log) readNote(b *view.Notebook, v *desk.NoteView) view.Note {
 		return x
 	}
 	x.ID, x.Act, x.Owner = n.ID, n.Act, n.Owner
-	if key, o := signers.FindKey(s.Documents, s.Party(), n.Author); o != nil && n.Verify(key) == nil {
+	if key, o := home.FindKey(s.Documents, s.Party(), n.Author); o != nil && n.Verify(key) == nil {
 		x.By, x.Unproven = o.Name, false
 	}
 	x.Withdraws = slices.ContainsFunc(b.Notes, func(y view.Note) bool {

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/plan"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -28,7 +28,7 @@ import (
 // adviser finds what looks like a mistake in one part of an act.
 type adviser struct {
 	*Part
-	signer *profile.Profile
+	signer *home.Profile
 	format *view.Formatter
 	*cautions
 }
@@ -531,7 +531,7 @@ const sameMinutes = 10 * 60_000
 
 // EarlierReport returns a failure that names a draft or a statement of ours about the same event,
 // or nil.
-func (x *Part) EarlierReport(s *profile.Profile) error {
+func (x *Part) EarlierReport(s *home.Profile) error {
 	h := &x.Header
 	same := func(other *hotline.Header, body hotline.Body) bool {
 		return other.Kind == h.Kind && h.Status == hotline.Actual && other.Status == h.Status && other.Seats == h.Seats &&
@@ -589,7 +589,7 @@ func (x *adviser) addAskedTwice() {
 // isSameEvent reports whether an earlier statement probably reports the same event. That is so for
 // the same body or sensor hit, for a later alert in the same case that is no more urgent, and for a
 // detection a few minutes after another officer's.
-func (x *Part) isSameEvent(s *profile.Profile, earlier *hotline.Header, earlierBody hotline.Body) bool {
+func (x *Part) isSameEvent(s *home.Profile, earlier *hotline.Header, earlierBody hotline.Body) bool {
 	switch b := x.Body.(type) {
 	case *hotline.Alert:
 		// An alert that drops something is a correction.

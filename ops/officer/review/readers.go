@@ -3,7 +3,7 @@ package review
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -36,7 +36,7 @@ func (x *adviser) readers() []string {
 // OwnReaders says who in our party can read statements that are signed together. label is that of
 // the main one, and widest the least strict of all. A program whose key begins later counts,
 // because it reads past statements too.
-func OwnReaders(s *profile.Profile, b *codebook.Book, label, widest hotline.TLP) (sentences []string) {
+func OwnReaders(s *home.Profile, b *codebook.Book, label, widest hotline.TLP) (sentences []string) {
 	var programs []string
 	for _, o := range s.Directory().Officers {
 		if o.IsReader() && o.Revoked == 0 && s.Time() < o.Until && widest >= o.Roles[0].Ceiling() {

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -137,7 +137,7 @@ type Part struct {
 }
 
 // Of reviews the parts of one act, for the officer s.
-func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
+func Of(p *view.Formatter, s *home.Profile, parts ...Part) *Review {
 	r := &Review{Instrument: s.Settings.Name, parts: parts}
 	all := &cautions{Book: p.Book}
 	for i := range parts {
@@ -169,7 +169,7 @@ func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
 }
 
 // Concat returns one review for statements that are signed together.
-func Concat(s *profile.Profile, reviews []*Review) *Review {
+func Concat(s *home.Profile, reviews []*Review) *Review {
 	all := &Review{Instrument: s.Settings.Name, Each: reviews}
 	for _, r := range reviews {
 		all.Readers = append(all.Readers, r.Readers...)
@@ -185,7 +185,7 @@ func Concat(s *profile.Profile, reviews []*Review) *Review {
 
 // Join is Concat for the statements of a flood, each of which goes to a single state. It says once
 // what each of the reviews says of its own state.
-func Join(p *view.Formatter, s *profile.Profile, reviews []*Review) *Review {
+func Join(p *view.Formatter, s *home.Profile, reviews []*Review) *Review {
 	all := Concat(s, reviews)
 	for i, c := range all.Cautions {
 		if c.Code == NoSourcePort {
@@ -230,7 +230,7 @@ func (r *Review) Texts(code Code) (list []string) {
 
 // Again returns a failure that names an earlier report of the same event, unless r has told of one,
 // or that of [compose.CheckStillOpen]. fetch returns a statement's present circumstances.
-func Again(r *Review, s *profile.Profile, fetch func(*hotline.Header) history.Circumstances) error {
+func Again(r *Review, s *home.Profile, fetch func(*hotline.Header) history.Circumstances) error {
 	for _, part := range r.parts {
 		if err := compose.CheckStillOpen(part.Message, s.Time()); err != nil {
 			return err

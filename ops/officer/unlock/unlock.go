@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -33,7 +33,7 @@ type Prompts struct {
 
 // Key returns the officer's key from a token, a running agent or the key file. If the
 // passphrase was typed, it starts an agent so that later commands need not ask again.
-func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
+func Key(settings *home.Settings, o Prompts) (keys.Signer, error) {
 	source := cmp.Or(o.Passphrase, settings.Passphrase)
 	// A script cannot type its secret again, and a desk in a browser has a lock of its own.
 	atTerminal := source == "prompt" && o.Keep != nil
@@ -44,7 +44,7 @@ func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
 		}
 		return o.lockable(settings, key, 0), nil
 	}
-	period := profile.SittingOf(settings)
+	period := home.SittingOf(settings)
 	if atTerminal && period > 0 {
 		if key := keyFromAgent(settings); key != nil {
 			return key, nil
@@ -71,7 +71,7 @@ func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
 
 // lockable puts a key that no agent holds within the reach of hotline lock. If that fails, the
 // officer is told, and can still sign.
-func (o Prompts) lockable(settings *profile.Settings, key keys.Signer, period time.Duration) keys.Signer {
+func (o Prompts) lockable(settings *home.Settings, key keys.Signer, period time.Duration) keys.Signer {
 	held, err := agent.Hold(settings.Home, key, period)
 	if err != nil {
 		o.warn(err)
@@ -106,7 +106,7 @@ func openToken(tokenURI, pinSource string, ask func(string) ([]byte, error)) (ke
 // ConfiguredHardwareToken returns the token with the key of a home directory, as an address without
 // an object. It is zero for a key file, and for settings that Open will refuse.
 func ConfiguredHardwareToken(homeDir string) token.Address {
-	settings, err := profile.LoadSettings(homeDir)
+	settings, err := home.LoadSettings(homeDir)
 	if err != nil || !token.IsAddress(settings.Key) {
 		return token.Address{}
 	}
@@ -117,7 +117,7 @@ func ConfiguredHardwareToken(homeDir string) token.Address {
 
 // NamingPrompt returns ask, with the convention of a home directory added to each question.
 func NamingPrompt(homeDir string, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
-	settings, err := profile.LoadSettings(homeDir)
+	settings, err := home.LoadSettings(homeDir)
 	if err != nil || ask == nil {
 		return ask
 	}
@@ -178,7 +178,7 @@ func unlockKeyFile(path, passphraseSource string, ask func(string) ([]byte, erro
 }
 
 // keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
-func keyFromAgent(settings *profile.Settings) keys.Signer {
+func keyFromAgent(settings *home.Settings) keys.Signer {
 	key, err := agent.DialSigner(settings.Home)
 	if err != nil {
 		return nil
@@ -194,7 +194,7 @@ func keyFromAgent(settings *profile.Settings) keys.Signer {
 // returns when Settings.Sitting has elapsed, Lock is called, ctx ends, or the socket is removed.
 // ready is called once commands can connect.
 func HoldKey(ctx context.Context, homeDir string, passphrase []byte, ready func()) error {
-	settings, err := profile.LoadSettings(homeDir)
+	settings, err := home.LoadSettings(homeDir)
 	if err != nil {
 		return err
 	}
@@ -203,12 +203,12 @@ func HoldKey(ctx context.Context, homeDir string, passphrase []byte, ready func(
 	if err != nil {
 		return err
 	}
-	return agent.ServeKey(ctx, homeDir, key, profile.SittingOf(settings), ready)
+	return agent.ServeKey(ctx, homeDir, key, home.SittingOf(settings), ready)
 }
 
 // Again opens the key of the settings, and refuses it unless it is inUse. That then signs for a new
 // sitting. If an agent held it, it signs from then on without the agent.
-func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
+func Again(inUse keys.Signer, settings *home.Settings, pass []byte) error {
 	key, err := ceremony.OpenKey(settings.Key, keys.PurposeOfficer, pass)
 	if err != nil {
 		return fault.ExplainFile(err)
@@ -223,7 +223,7 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 	case *agent.HeldKey:
 		inUse.Unlock()
 	case *agent.AgentKey:
-		held, err := agent.Hold(settings.Home, key, profile.SittingOf(settings))
+		held, err := agent.Hold(settings.Home, key, home.SittingOf(settings))
 		if err != nil {
 			return err
 		}
@@ -234,8 +234,8 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 
 // LimitToSitting makes a key that was unlocked for one command lock at the end of the sitting in
 // the settings, as a key in an agent does. Without a sitting it locks now.
-func LimitToSitting(inUse keys.Signer, settings *profile.Settings) {
+func LimitToSitting(inUse keys.Signer, settings *home.Settings) {
 	if held, ok := inUse.(*agent.HeldKey); ok {
-		held.Limit(profile.SittingOf(settings))
+		held.Limit(home.SittingOf(settings))
 	}
 }

@@ -14,20 +14,20 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 const passphrase = "a passphrase for tests"
 
 // newHome returns the settings of an officer with a key file, and the key.
-func newHome(t *testing.T) (*profile.Settings, *keys.Private) {
+func newHome(t *testing.T) (*home.Settings, *keys.Private) {
 	t.Helper()
 	key, err := keys.Generate(keys.Ed25519)
 	if err != nil {
 		t.Fatal(err)
 	}
 	homeDir := t.TempDir()
-	settings := &profile.Settings{Home: homeDir, Key: filepath.Join(homeDir, "officer.key"), Passphrase: "prompt"}
+	settings := &home.Settings{Home: homeDir, Key: filepath.Join(homeDir, "officer.key"), Passphrase: "prompt"}
 	raw, err := key.Encrypt(keys.PurposeOfficer, []byte(passphrase), keys.TestnetCost())
 	if err := errors.Join(err, keys.Write(settings.Key, raw)); err != nil {
 		t.Fatal(err)
@@ -36,15 +36,15 @@ func newHome(t *testing.T) (*profile.Settings, *keys.Private) {
 }
 
 // homeWithSitting is like newHome, with settings that are read from a file.
-func homeWithSitting(t *testing.T, sitting string) (*profile.Settings, *keys.Private) {
+func homeWithSitting(t *testing.T, sitting string) (*home.Settings, *keys.Private) {
 	t.Helper()
 	plain, key := newHome(t)
 	text := fmt.Sprintf("party = 'XA'\nofficer = 'XA-L1'\nkey = 'officer.key'\nconvention = '%s'\nsitting = '%s'\n",
 		hotline.ID{1}, sitting)
-	if err := os.WriteFile(filepath.Join(plain.Home, profile.SettingsFile), []byte(text), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(plain.Home, home.SettingsFile), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	settings, err := profile.LoadSettings(plain.Home)
+	settings, err := home.LoadSettings(plain.Home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +98,7 @@ func TestKeyStaysTheSame(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, typed string
-		settings    *profile.Settings
+		settings    *home.Settings
 		signs       bool
 	}{
 		{"another key", passphrase, replaced, false},

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -271,7 +271,7 @@ func (p *Fields) AddExcerpts(docs *ceremony.Documents, body hotline.Body) *Field
 			continue
 		}
 		lines := []string{p.Kind(st.Header.Kind) + " " + p.Isolate(st.ID.Short())}
-		inner := p.Formatter.Fields().AddProof(signers.VerificationText(docs, st)).AddWithheld(a.Excerpts[i].Withheld())
+		inner := p.Formatter.Fields().AddProof(home.VerificationText(docs, st)).AddWithheld(a.Excerpts[i].Withheld())
 		for _, row := range inner.AddStatement(docs, st, shown).Rows {
 			if row.Label != "case" {
 				// Prefix each quoted line with a bar, so that another party's text cannot imitate a

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -66,7 +66,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 		p.addUntranslatedValue("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
 	}
 	p.addUntranslatedValue("from", p.PartyName(h.From))
-	for _, notice := range prose.KeyNamed(p.Book, h, signers.KeyNamers(docs, h)) {
+	for _, notice := range prose.KeyNamed(p.Book, h, home.KeyNamers(docs, h)) {
 		p.addLabelledRow("root-key", notice)
 	}
 	if len(h.To) > 0 {
@@ -80,7 +80,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 		if i >= st.Signed {
 			label = "waits-for"
 		}
-		p.addLabelledRow(label, signers.AuthorName(docs, p.Book, h.From, id))
+		p.addLabelledRow(label, home.AuthorName(docs, p.Book, h.From, id))
 	}
 	p.addReferences(h)
 	p.addVerdictAndDisposition(docs, h)
@@ -176,7 +176,7 @@ func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, alertHeader *ho
 	p.addLabelledRow("released-by", p.Say("not-released"))
 	p.addUntranslatedValue("assessment", embedded.ID.String())
 	for _, id := range embedded.Header.Authors {
-		p.addLabelledRow("assessed-by", signers.AuthorName(docs, p.Book, alertHeader.From, id))
+		p.addLabelledRow("assessed-by", home.AuthorName(docs, p.Book, alertHeader.From, id))
 	}
 	p.addVerdictAndDisposition(docs, &embedded.Header)
 	p.addUntranslatedValue("assessed", p.Clock(embedded.Header.Assessed))
@@ -198,7 +198,7 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 
 // Verified is the fixed text that reports a statement's signatures as valid. Any other text in its
 // place is an error message.
-const Verified = signers.Verified
+const Verified = home.Verified
 
 // AddLoggedStatement adds a logged statement with its retraction, proofs and case.
 func (p *Fields) AddLoggedStatement(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement,
@@ -226,7 +226,7 @@ func (p *Fields) AddProof(proof string) *Fields {
 // AddProofs adds all that is provable of a statement: its signatures, its indexes in the logs, and
 // the state of its acknowledgement.
 func (p *Fields) AddProofs(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement) *Fields {
-	p.AddProof(signers.VerificationText(docs, st))
+	p.AddProof(home.VerificationText(docs, st))
 	p.addLogPositions(v)
 	p.addRelays(v)
 	return p

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
@@ -233,7 +233,7 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	add := func(label, value string) { parts = append(parts, p.Label(label)+": "+value) }
 	if in := st.Carried(); in != nil {
 		add("released-by", p.Say("not-released"))
-		add("assessed-by", signers.AuthorName(docs, p.Book, in.Header.From, in.Header.Authors[0]))
+		add("assessed-by", home.AuthorName(docs, p.Book, in.Header.From, in.Header.Authors[0]))
 	}
 	f := history.FactsOf(body)
 	if title := history.TitleOf(body); title != "" {
@@ -271,7 +271,7 @@ func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, draftIn
 	line := p.HitLine(h)
 	if draftInquiry != nil {
 		line += "; " + p.Say("hit-asked", "id", draftInquiry.Statement.ID.Short(), "officer",
-			signers.AuthorName(docs, p.Book, draftInquiry.Statement.Header.From, draftInquiry.Next()))
+			home.AuthorName(docs, p.Book, draftInquiry.Statement.Header.From, draftInquiry.Next()))
 	}
 	return line
 }

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/homes"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -31,8 +31,8 @@ func (a *App) ChooseConvention(defaultHome string) error {
 	if err != nil {
 		return err
 	}
-	var named []homes.Folder
-	for _, c := range homes.FoldersIn(homeDir) {
+	var named []home.Folder
+	for _, c := range home.FoldersIn(homeDir) {
 		if c.Name == a.Instrument {
 			named = append(named, c)
 		}
@@ -59,9 +59,9 @@ func nameWithin(root, homeDir string) string {
 	if rootErr != nil || homeErr != nil || filepath.Dir(homeDir) != root {
 		return ""
 	}
-	all := homes.FoldersIn(root)
-	own := slices.IndexFunc(all, func(c homes.Folder) bool { return c.Dir == homeDir })
-	isNamesake := func(c homes.Folder) bool { return c.Dir != homeDir && c.Name == all[own].Name }
+	all := home.FoldersIn(root)
+	own := slices.IndexFunc(all, func(c home.Folder) bool { return c.Dir == homeDir })
+	isNamesake := func(c home.Folder) bool { return c.Dir != homeDir && c.Name == all[own].Name }
 	if own < 0 || slices.ContainsFunc(all, isNamesake) {
 		return ""
 	}
@@ -82,7 +82,7 @@ func (a *App) AdviceOnAddressees(cmd *cobra.Command) string {
 		_, docs, err := officer.Load(home)
 		return err == nil && docs.Convention() != nil && docs.Convention().Member(p) != nil
 	}
-	for _, other := range homes.OthersOfParty(a.Home) {
+	for _, other := range home.OthersOfParty(a.Home) {
 		for code := range strings.SplitSeq(strings.Trim(to.Value.String(), "[]"), ",") {
 			p := hotline.Party(strict.Party(code))
 			if p.Valid() && isMember(other.Dir, p) && !isMember(a.Home, p) {
@@ -97,7 +97,7 @@ func (a *App) AdviceOnAddressees(cmd *cobra.Command) string {
 // WatchScope returns the name of the convention that a watch rings for, and for each other one a
 // line that says how to watch it. An officer with one convention gets neither.
 func (a *App) WatchScope() (name string, unwatched []string) {
-	own, others := homes.FoldersAround(a.Home)
+	own, others := home.FoldersAround(a.Home)
 	if own == nil || len(others) == 0 {
 		return "", nil
 	}
@@ -111,7 +111,7 @@ func (a *App) WatchScope() (name string, unwatched []string) {
 // ConventionName returns the words by which a verdict says which convention it is about, or "" if
 // the officer has only one.
 func (a *App) ConventionName() string {
-	own, others := homes.FoldersAround(a.Home)
+	own, others := home.FoldersAround(a.Home)
 	if own == nil || len(others) == 0 {
 		return a.Instrument
 	}
@@ -127,7 +127,7 @@ func (a *App) NameOtherConventions(cmd *cobra.Command) {
 	if a.JSON {
 		return
 	}
-	own, others := homes.FoldersAround(a.Home)
+	own, others := home.FoldersAround(a.Home)
 	if len(others) == 0 {
 		return
 	}

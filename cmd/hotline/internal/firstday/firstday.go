@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // unfinishedFile is in an installed home until every offer has been answered, so that a run after
@@ -37,7 +37,7 @@ type Day struct {
 	source *folder
 	home   string // absolute
 	// installed holds the officer's settings that were in home before, or nil.
-	installed *profile.Settings
+	installed *home.Settings
 }
 
 // Install copies the officer's folder at path to o.Home, unless it is there already. Of a folder
@@ -100,7 +100,7 @@ func (d *Day) readSource(path string) (files map[string][]byte, err error) {
 func (d *Day) install(files map[string][]byte, o *officer.Options) (err error) {
 	f := d.source
 	files[unfinishedFile] = nil
-	if files[profile.SettingsFile], err = f.movedSettings(files[profile.SettingsFile]); err != nil {
+	if files[home.SettingsFile], err = f.movedSettings(files[home.SettingsFile]); err != nil {
 		return err
 	}
 	if name, inside := f.nameOf(f.Key); inside { // a token keeps its PIN

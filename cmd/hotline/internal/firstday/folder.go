@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -29,7 +29,7 @@ const (
 
 // folder is an officer's folder where it was delivered. Its paths are absolute.
 type folder struct {
-	*profile.Settings
+	*home.Settings
 	documents *ceremony.Documents
 	public    keys.Public // the officer's key, by the folder's signed directory
 	zip       string      // the archive in which it came, or ""; the paths then lead into a temporary copy
@@ -43,7 +43,7 @@ func findFolder(path string) (*folder, error) {
 	case errors.Is(err, fs.ErrPermission):
 		return nil, err
 	case err != nil || !isHome(homes[0]):
-		return nil, fault.Refuse(fault.CodeFile, hint, "%s is no folder with a %s", path, profile.SettingsFile)
+		return nil, fault.Refuse(fault.CodeFile, hint, "%s is no folder with a %s", path, home.SettingsFile)
 	case len(homes) == 1:
 		path = homes[0]
 	case !isHome(path):
@@ -58,7 +58,7 @@ func findFolder(path string) (*folder, error) {
 }
 
 func isHome(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, profile.SettingsFile))
+	_, err := os.Stat(filepath.Join(dir, home.SettingsFile))
 	return err == nil
 }
 
@@ -114,7 +114,7 @@ func isCopyOf(a, b string) bool {
 
 // findInstalled returns the settings of the same officer and convention in home, or nil if home is
 // empty. It refuses a home that holds only something else.
-func (f *folder) findInstalled(home string) (*profile.Settings, error) {
+func (f *folder) findInstalled(home string) (*home.Settings, error) {
 	entries, err := os.ReadDir(home)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0 {
 		return nil, nil

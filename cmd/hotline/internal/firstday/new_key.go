@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -101,7 +101,7 @@ func (d *Day) replaceKey(files map[string][]byte, o *officer.Options) (err error
 	if err != nil {
 		return err
 	}
-	settingsPath := filepath.Join(d.home, profile.SettingsFile)
+	settingsPath := filepath.Join(d.home, home.SettingsFile)
 	settings, err := settingsWithKey(settingsPath, place)
 	if err != nil {
 		return err
@@ -231,7 +231,7 @@ func settingsWithKey(path, place string) ([]byte, error) {
 		}
 	}
 	text = []byte(strings.Join(lines, ""))
-	var edited profile.Settings
+	var edited home.Settings
 	if _, err := strict.Read(text, maxBytes, &edited); err != nil || edited.Key != place {
 		return nil, fault.Refuse(fault.CodeFile, `write key = "FILE" on one line there, and try again`,
 			"%s cannot be changed to name the new key", path)

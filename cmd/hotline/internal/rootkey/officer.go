@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/setup"
 )
@@ -89,5 +89,5 @@ func newOfficerInToken(a *cli.App, dir, name, place string, alg keys.Algorithm, 
 	}
 	return showNewKey(a, k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\n"+
 		"Hand over %s.token too. Without it, write in %s of this officer\n\n  key = \"%s\"\n",
-		filepath.Join(dir, name+ceremony.PublicExt), filepath.Join(dir, name), profile.SettingsFile, place)
+		filepath.Join(dir, name+ceremony.PublicExt), filepath.Join(dir, name), home.SettingsFile, place)
 }

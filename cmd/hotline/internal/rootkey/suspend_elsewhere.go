@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/homes"
+	"example.org/hotline/ops/officer/home"
 )
 
 // suspensionsElsewhere says which of the authority's other conventions list a suspended officer, by
@@ -15,7 +15,7 @@ import (
 func suspensionsElsewhere(s *cli.Session, name string) string {
 	suspended := s.Directory().OfficerByName(name)
 	var text strings.Builder
-	for _, home := range homes.OthersOfParty(s.Settings.Home) {
+	for _, home := range home.OthersOfParty(s.Settings.Home) {
 		_, docs, err := officer.Load(home.Dir)
 		if err != nil || docs.Directory(s.Party()) == nil {
 			continue

@@ -13,8 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/homes"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -67,7 +66,7 @@ func homesToLock(given string) []string {
 		return []string{given} // locking it names the fault
 	}
 
-	_, others := homes.FoldersAround(given)
+	_, others := home.FoldersAround(given)
 	for _, h := range others {
 		if !slices.Contains(list, h.Dir) {
 			list = append(list, h.Dir)
@@ -85,7 +84,7 @@ func lockHome(homeDir string) (wasOpen bool, err error) {
 	case settings == nil:
 		return wasOpen, fmt.Errorf("--home must name your folder, and its settings must be readable: %w", unread)
 	case err == nil && settings.Passphrase != "prompt":
-		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", profile.SettingsFile, homeDir)
+		return wasOpen, fmt.Errorf("%s in %s says where commands read the passphrase or PIN", home.SettingsFile, homeDir)
 	}
 	return wasOpen, err
 }

@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/party/ladder"
@@ -114,7 +114,7 @@ const SmallLadder = `  party = "XA"
 // file is checked. It returns the zero value on a machine without a profile.
 func loadDirectoryAndTerms(a *cli.App, seat string) (in ladder.Setting, err error) {
 	in = ladder.Setting{Now: a.NowMillis(), Seat: hotline.SeatsByName(seat), CheckOnly: true}
-	if _, err := os.Stat(filepath.Join(a.Home, profile.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(a.Home, home.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
 	}
 	settings, docs, err := officer.Load(a.Home)

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -65,7 +65,7 @@ func loadOurNetworks(s *cli.Session, args []string) (list []netip.Prefix, err er
 	if len(s.Settings.Prefixes) == 0 {
 		return nil, fault.Refuse(fault.CodeFile,
 			"add them as prefixes, or name a file: hotline networks send --help",
-			"%s lists no networks of %s", profile.SettingsFile, s.Party())
+			"%s lists no networks of %s", home.SettingsFile, s.Party())
 	}
 	return officer.OwnNetworks(s.Settings), nil
 }

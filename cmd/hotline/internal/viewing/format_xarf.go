@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // abuseOptions are the options of show that apply only to --format xarf.
@@ -26,7 +26,7 @@ func writeAbuseReports(s *cli.Session, r *indicators.Report, o abuseOptions) err
 	}
 	if r.Reporter = cmp.Or(o.reporter, s.Settings.Reporter); r.Reporter == "" {
 		return cli.NewUsageError(`the provider must know who reports: give --reporter "TEAM <MAIL ADDRESS>", or set reporter in %s`,
-			profile.SettingsFile)
+			home.SettingsFile)
 	}
 	if err := filterRowsBySource(&r.Traffic, o.source); err != nil {
 		return err

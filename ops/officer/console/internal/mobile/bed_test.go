@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/ceremony"
@@ -67,7 +67,7 @@ func newBed(t *testing.T, post string) *bed {
 	b.XA, b.XB = parties()
 	docs, err := documents()
 	b.must(err)
-	s := &officer.Session{Settings: &profile.Settings{Party: "XA", Officer: b.XA.Name(post), Home: t.TempDir()},
+	s := &officer.Session{Settings: &home.Settings{Party: "XA", Officer: b.XA.Name(post), Home: t.TempDir()},
 		Documents: docs, Key: b.XA.Officer(post), Client: desk.Local(desk.Officer{Roles: hotline.Roles}, b.node),
 		Now: func() time.Time { return time.UnixMilli(int64(bedTime)) }, Warn: func(error) {}}
 	b.must(s.Identify())

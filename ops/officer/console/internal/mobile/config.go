@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // config is the checked table [mobile] of an officer's settings.
@@ -44,12 +44,12 @@ func readConfig(s *officer.Session) (*config, error) {
 	}
 	if err != nil {
 		return nil, fault.Refuse(fault.CodeFile, "correct the settings: hotline help profile shows their form",
-			"%s: mobile: %v", filepath.Join(s.Settings.Home, profile.SettingsFile), err)
+			"%s: mobile: %v", filepath.Join(s.Settings.Home, home.SettingsFile), err)
 	}
 	return c, nil
 }
 
-func parseConfig(s *profile.Settings) (*config, error) {
+func parseConfig(s *home.Settings) (*config, error) {
 	m := &s.Mobile
 	c := &config{certificate: strict.Path(s.Home, m.Certificate), key: strict.Path(s.Home, m.Key), release: m.Release}
 	if err := c.setAddress(strict.Bare(m.Address)); err != nil {

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/testnet/desktest"
 	_ "example.org/hotline/testnet/quick"
 )
@@ -41,7 +41,7 @@ func TestEveryRouteIsListed(t *testing.T) {
 
 func parse(t *testing.T, text string) (*config, error) {
 	t.Helper()
-	s := new(profile.Settings)
+	s := new(home.Settings)
 	if _, err := strict.Read([]byte(text), 1<<16, s); err != nil {
 		t.Fatal(err)
 	}

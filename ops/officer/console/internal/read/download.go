@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 )
 
 // downloadFile downloads the file attached to a statement. The decrypted copy is removed once it is
@@ -140,7 +140,7 @@ func exportStatement(i *session.Session, ctx context.Context, v *desk.ShowView, 
 	}
 	if report.Reporter = i.Settings.Reporter; report.Reporter == "" {
 		f := fault.Explain(fault.Say(fault.CodeFile, "", "no-reporter"))
-		f.Text += ` (set reporter = "TEAM <MAIL ADDRESS>" in ` + profile.SettingsFile + ", then restart the console)"
+		f.Text += ` (set reporter = "TEAM <MAIL ADDRESS>" in ` + home.SettingsFile + ", then restart the console)"
 		return nil, f
 	}
 	return indicators.Write(indicators.XARF, report)

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -259,7 +259,7 @@ func nextRungs(a *session.Alarm) []desk.RungView {
 	list := []desk.RungView{*a.Next}
 	if l := a.In.CurrentStatus().Ladder; l != nil && a.Class == hotline.DutyAcknowledge && a.Seat == 0 &&
 		a.Status == hotline.Actual {
-		for _, rung := range profile.Rungs(l, a.Opened, a.Deadline) {
+		for _, rung := range home.Rungs(l, a.Opened, a.Deadline) {
 			if rung.Due > a.Next.Due && rung.Office != a.Next.Office {
 				list = append(list, rung)
 			}

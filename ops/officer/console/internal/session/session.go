@@ -34,7 +34,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/officer/worklist"
@@ -417,7 +417,7 @@ func (i *Session) SharesState(other *Session) bool { return i.state == other.sta
 
 // PreviousKey returns the key that the officer had before the one in use, or nil.
 func (s *Session) PreviousKey() *keys.Public {
-	if former := homekey.FormerKeys(s.Log().HomeKeys()); len(former) > 0 {
+	if former := home.FormerKeys(s.Log().HomeKeys()); len(former) > 0 {
 		return &former[0]
 	}
 	return nil

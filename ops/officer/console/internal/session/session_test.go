@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/profile"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -18,7 +18,7 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 	for _, d := range []desk.DutyView{{Seat: hotline.Diplomatic, Precedence: hotline.Flash},
 		{Seat: hotline.Technical, Precedence: hotline.Routine}} {
 		d.Class, d.Status = hotline.DutyAcknowledge, hotline.Actual
-		s := &officer.Session{Settings: &profile.Settings{Name: d.Seat.String()},
+		s := &officer.Session{Settings: &home.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := New(s, func() {})
 		i.Load().cached = CachedStatus{Agenda: &view.Agenda{Alarms: []view.Task{{DutyView: d,

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer/console/internal/auth"
-	"example.org/hotline/ops/officer/homekey"
+	"example.org/hotline/ops/officer/home"
 )
 
 const MaxFormFile = 11 * auth.MaxForm // JSON can turn each byte of a request into six, and sealing adds a third
@@ -32,7 +32,7 @@ type formFile struct {
 
 // FormsKey seals the forms of one convention.
 type FormsKey struct {
-	Secret homekey.SealingKey
+	Secret home.SealingKey
 	None   bool // the officer reads no bodies, so a form holds only their own words
 }
 
@@ -47,7 +47,7 @@ type formFiles struct {
 
 // SetKey seals all forms of a convention under a key: those in memory, those that an earlier
 // release left unsealed, and those under the key before or under one of earlier.
-func (l *formFiles) SetKey(instrument string, key FormsKey, earlier ...homekey.SealingKey) (err error) {
+func (l *formFiles) SetKey(instrument string, key FormsKey, earlier ...home.SealingKey) (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old, had := l.keys[instrument]
@@ -59,7 +59,7 @@ func (l *formFiles) SetKey(instrument string, key FormsKey, earlier ...homekey.S
 		if f.Instrument != instrument || f.Sealed != nil && f.open(path, key.Secret) != nil {
 			continue
 		}
-		text := f.open(path, append([]homekey.SealingKey{old.Secret}, earlier...)...)
+		text := f.open(path, append([]home.SealingKey{old.Secret}, earlier...)...)
 		switch {
 		case text == nil:
 			err = errors.Join(err, fmt.Errorf("an unsent form does not open, as after a change of keys: write it again, "+
@@ -72,11 +72,11 @@ func (l *formFiles) SetKey(instrument string, key FormsKey, earlier ...homekey.S
 }
 
 // open returns the form as JSON, or nil if it is sealed under none of the keys.
-func (f *formFile) open(path string, candidates ...homekey.SealingKey) []byte {
+func (f *formFile) open(path string, candidates ...home.SealingKey) []byte {
 	if f.Sealed == nil {
 		return f.plain
 	}
-	return homekey.Unseal(filepath.Base(path), f.Sealed, candidates...)
+	return home.Unseal(filepath.Base(path), f.Sealed, candidates...)
 }
 
 // writeLocked seals a form and stores it. Without a key it keeps the form in memory.

@@ -1,7 +1,7 @@
-// Package profile knows who the officer is, and what the settings and the documents allow.
+// Package home knows who the officer is, and what the settings and the documents allow.
 //
 // Profile is a released type, so what other packages need of it are functions, and no methods.
-package profile
+package home
 
 import (
 	"cmp"
@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/signers"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
@@ -194,7 +193,7 @@ func (s *Profile) AuthorName(st *hotline.Statement) string {
 
 // OfficerName returns the role name of the officer who has a key, or else the party's code.
 func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
-	if _, o := signers.FindKey(s.Documents, of, key); o != nil {
+	if _, o := FindKey(s.Documents, of, key); o != nil {
 		return o.Name
 	}
 	return string(of)
@@ -203,12 +202,12 @@ func (s *Profile) OfficerName(of hotline.Party, key keys.ID) string {
 // KeyNamers returns the parties that have recently replaced the root key of a statement's sender
 // without a signature by its former key. h may be nil.
 func (s *Profile) KeyNamers(h *hotline.Header) []hotline.Party {
-	return signers.KeyNamers(s.Documents, h)
+	return KeyNamers(s.Documents, h)
 }
 
 // SignatureStatus returns view.Verified, or why the signatures of a statement are invalid.
 func (s *Profile) SignatureStatus(st *hotline.Statement) string {
-	return signers.VerificationText(s.Documents, st)
+	return VerificationText(s.Documents, st)
 }
 
 // Offline reports whether our party keeps no log. Requests are then answered from files on this
@@ -217,12 +216,12 @@ func (s *Profile) Offline() bool { return !s.Directory().KeepsLog() }
 
 // Verify checks the signatures of a statement, and of the assessment inside an automatic alert.
 func (s *Profile) Verify(st *hotline.Statement) error {
-	return signers.VerifyStatement(s.Documents, st)
+	return VerifyStatement(s.Documents, st)
 }
 
 // Author returns the name of a key's owner.
 func (s *Profile) Author(b *codebook.Book, from hotline.Party, id keys.ID) string {
-	return signers.AuthorName(s.Documents, b, from, id)
+	return AuthorName(s.Documents, b, from, id)
 }
 
 // minDrift is the smallest clock difference worth reporting, in milliseconds. Network delay stays

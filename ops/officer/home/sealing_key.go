@@ -1,8 +1,8 @@
-// Package homekey seals the work in an officer's home directory: unsent forms, the lists of a
+// Package home seals the work in an officer's home directory: unsent forms, the lists of a
 // flood, and statements that wait for a receipt. These repeat what a case holds, so they are sealed
 // as the search cache is. Our group derives the secret from its sealing keys and the officer's key,
 // and this machine never stores it.
-package homekey
+package home
 
 import (
 	"context"

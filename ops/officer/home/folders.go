@@ -1,5 +1,5 @@
-// Package homes finds the folders of an officer whose party is in several conventions.
-package homes
+// Package home finds the folders of an officer whose party is in several conventions.
+package home
 
 import (
 	"cmp"
@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/profile"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -34,7 +33,7 @@ func (h Folder) Option() string { return "--home " + strict.Shell(h.Dir) }
 // for each folder at each command.
 func read(dir string) (Folder, error) {
 	const maxSettings = 8 << 20
-	text, err := chain.ReadFile(filepath.Join(dir, profile.SettingsFile), maxSettings)
+	text, err := chain.ReadFile(filepath.Join(dir, SettingsFile), maxSettings)
 	if err == nil {
 		text, err = strict.Text(text)
 	}
@@ -52,7 +51,7 @@ func read(dir string) (Folder, error) {
 // FoldersIn returns the homes in an absolute path, by the names that the console gives them. Settings that
 // cannot be read are skipped: the command that uses them reports why.
 func FoldersIn(root string) (list []Folder) {
-	dirs, _ := profile.Homes(root)
+	dirs, _ := Homes(root)
 	for _, dir := range dirs {
 		h, err := read(dir)
 		if err != nil {

@@ -1,6 +1,6 @@
-// Package signers finds the owners of keys in the signed directories, and verifies statements
+// Package home finds the owners of keys in the signed directories, and verifies statements
 // against them.
-package signers
+package home
 
 import (
 	"slices"
