@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -44,7 +43,7 @@ func (release) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningR
 	for n, part := range slices.Backward(a.Parts) {
 		d := part.Draft
 		each[n] = c.ReviewDraft(query.WithWholeList(ctx, listed[d.Statement.ID]), p, d)
-		if draft.IsDraftedList(d) {
+		if compose.IsDraftedList(d) {
 			listed[*d.Statement.Header.Re] = each[n].Listed
 		}
 	}
@@ -78,7 +77,7 @@ func (release) sign(ctx context.Context, a *Act, r *SigningReview, given Consent
 func (s *Signer) signAhead(ctx context.Context, parts []*Part, given Consent) {
 	mayGoAhead := func(p *Part) bool {
 		d := p.Draft
-		return p.Err == nil && (d.Statement.Header.Kind == hotline.KindInquiry && d.Further == nil || draft.IsDraftedList(d))
+		return p.Err == nil && (d.Statement.Header.Kind == hotline.KindInquiry && d.Further == nil || compose.IsDraftedList(d))
 	}
 	if len(parts) < 2 || !slices.ContainsFunc(parts, mayGoAhead) {
 		return
@@ -102,7 +101,7 @@ func (s *Signer) releaseInOrder(ctx context.Context, parts []*Part, given Consen
 	for _, lists := range []bool{false, true} {
 		for _, p := range parts {
 			d := p.Draft
-			if draft.IsDraftedList(d) != lists {
+			if compose.IsDraftedList(d) != lists {
 				continue
 			}
 			if lists && p.Err == nil {
@@ -147,7 +146,7 @@ func (s *Signer) explainRefusedRelease(d *history.Draft, err error) error {
 	case code == hotline.CodeConvention && h.ConventionVersion < s.Convention().Version:
 		id := d.Statement.ID.Short()
 		return fault.Say(code, "hotline withdraw "+id+" removes it", "draft-before-amendment", "id", id)
-	case code == hotline.CodeCase && draft.IsDraftedList(d):
+	case code == hotline.CodeCase && compose.IsDraftedList(d):
 		id := h.Re.Short()
 		return fault.Say(code, "hotline release "+id+" releases both", "list-before-request", "id", id)
 	}
@@ -190,7 +189,7 @@ func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *histor
 	if compose.KnownOf(m) == nil && m.Case != nil && err != nil {
 		compose.SetCase(m, history.Unread(*m.Case, s.Party()))
 	}
-	if !draft.IsDraftedList(d) {
+	if !compose.IsDraftedList(d) {
 		return reviewParts(ctx, &s.query, p, part)
 	}
 

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
@@ -211,7 +210,7 @@ func (s *Composer) survey(ctx context.Context, m *compose.Message, d *history.Dr
 	}
 	known, bodies := compose.KnownOf(m), compose.Bodies(m)
 	if d != nil {
-		known.Written, known.Logged = draft.WrittenAt(d), draft.LoggedRowsOfDraft(d)
+		known.Written, known.Logged = compose.WrittenAt(d), compose.LoggedRowsOfDraft(d)
 	} else {
 		known.Logged = compose.LoggedRows(m)
 	}
@@ -221,7 +220,7 @@ func (s *Composer) survey(ctx context.Context, m *compose.Message, d *history.Dr
 
 	// A flood's list is our own log, and has a check of its own.
 	e, isEvidence := m.Body.(*hotline.Evidence)
-	hasFile := isEvidence && e.File != nil && (m.File != "" || d != nil && e.File.Sealed != nil && !draft.IsDraftedList(d))
+	hasFile := isEvidence && e.File != nil && (m.File != "" || d != nil && e.File.Sealed != nil && !compose.IsDraftedList(d))
 	if hasFile && known.Attached == nil {
 		known.Attached = s.query.ReadAttachment(ctx, e.File, m.File)
 	}
@@ -257,7 +256,7 @@ func (s *Composer) checkDraft(ctx context.Context, m *compose.Message, d *histor
 	if ordered = h.Case != nil && from.Case.MayOutdate(h.Kind, m.To); ordered {
 		drafts, err = s.query.Drafts(ctx)
 	}
-	if err == nil && len(draft.CorrectionParts(d)) > 0 {
+	if err == nil && len(compose.CorrectionParts(d)) > 0 {
 		query.AddLists(ctx, s.query.Log, from.Case)
 		from.Linked, err = s.query.LinkedHistories(ctx, from.Case)
 	}

@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -361,7 +360,7 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 	}
 	l.hits = []hotline.Hit{h}
 	m := l.fill(t, hotline.KindInquiry, h.Key,
-		form.Answers{"to": {"XB"}, "question": {"Yours?"}, "network": plan.HostPrefixes(h.From), "releaser": {"XA-R1"}})
+		form.Answers{"to": {"XB"}, "question": {"Yours?"}, "network": compose.HostPrefixes(h.From), "releaser": {"XA-R1"}})
 	proposed := form.Answers{}
 	guide.AddHitDefaults(proposed, &h)
 	for _, text := range []string{history.TextOf(m.Body), proposed.Text("note")} {

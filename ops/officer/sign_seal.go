@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
@@ -194,7 +193,7 @@ func (s *Sealer) rejectIfExcluded(p hotline.Party, h *hotline.Header) error {
 func (s *Sealer) rejectIfAlreadyDrafted(ctx context.Context, u *Unsigned) error {
 	drafts, _ := s.Drafts(ctx) // an error here must not block a warning
 	for i := range drafts {
-		if d := &drafts[i]; draft.HasSameContent(d, &u.Header, u.Body) {
+		if d := &drafts[i]; compose.HasSameContent(d, &u.Header, u.Body) {
 			return fault.Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes it back",
 				"drafted-already", "id", d.Statement.ID.Short())
 		}
@@ -293,7 +292,7 @@ func (s *Sealer) relistingParts(ctx context.Context, m *compose.Message, issued 
 // does to their request: it retracts or replaces them. A retraction may take later rounds along.
 func (s *Sealer) partsForLists(ctx context.Context, m *compose.Message, u *Unsigned) (parts []*Unsigned, err error) {
 	for _, e := range compose.RetractedWith(m) {
-		part, err := s.buildUnsigned(ctx, compose.RetractionOf(m, e), u.Header.Issued+1) // see draft.RetractsListOf
+		part, err := s.buildUnsigned(ctx, compose.RetractionOf(m, e), u.Header.Issued+1) // see compose.RetractsListOf
 		if err != nil {
 			return nil, err
 		}
@@ -329,7 +328,7 @@ func (u *Unsigned) Check() *review.Check { return u.check }
 func (u *Unsigned) Whole() *hotline.Statement {
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
 	for _, part := range u.Further {
-		if part.Header.Kind == u.Header.Kind && part.Header.Kind != hotline.KindRetract && !draft.IsRestatement(part.Body) {
+		if part.Header.Kind == u.Header.Kind && part.Header.Kind != hotline.KindRetract && !compose.IsRestatement(part.Body) {
 			st.Header.To = slices.Concat(st.Header.To, part.Header.To)
 			st.Header.Notify = slices.Concat(st.Header.Notify, part.Header.Notify)
 		}

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
@@ -215,7 +215,7 @@ func (s *Signer) WithdrawDraft(ctx context.Context, draftID string) (withdrawn h
 		return withdrawn, err
 	}
 	// The lists go first, so that an interruption leaves none without its request.
-	for _, part := range slices.Concat(draft.ListsOf(d.Statement.ID, all), []*history.Draft{d}, d.Further) {
+	for _, part := range slices.Concat(compose.ListsOf(d.Statement.ID, all), []*history.Draft{d}, d.Further) {
 		if _, err := s.Conn.Client.Do(ctx,
 			&desk.Request{Withdraw: &desk.WithdrawRequest{ID: part.Statement.ID}}); err != nil {
 			return withdrawn, err

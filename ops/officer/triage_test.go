@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/plan"
 )
 
 // Promise: a defanged address that the desk reads in one place, it reads in all.
@@ -41,7 +41,7 @@ func TestDefangedAddressIsReadEverywhere(t *testing.T) {
 
 // Promise: a name that was retracted is taken out of a text, however it is defanged there.
 func TestRetractedNameIsMarkedInEverySpelling(t *testing.T) {
-	retracted := plan.TypedValues{"bad.example", "me@mail.example", "https://x.example/a"}
+	retracted := compose.TypedValues{"bad.example", "me@mail.example", "https://x.example/a"}
 	want := retracted.Mark("See bad.example now.", 100)
 	for _, typed := range []string{"bad[.]example", "bad [dot] example", `bad\.example`, "me(at)mail.example",
 		"hxxps[://]x.example/a", "hxtps://x.example[/]a"} {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -273,7 +273,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 // together. It is as urgent as the most urgent of them.
 func foldDraftedCorrections(tasks []view.Task, drafts []history.Draft) []view.Task {
 	for i := range drafts {
-		whole := draft.WholeAct(&drafts[i], drafts).Statement
+		whole := compose.WholeAct(&drafts[i], drafts).Statement
 		head := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == whole.ID })
 		part := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == drafts[i].Statement.ID })
 		if head >= 0 && part >= 0 && head != part {
@@ -328,7 +328,7 @@ const maxAgendaCases = 2
 // isOutdated reports whether a drafted follow-up can no longer be released. cases holds those that
 // were fetched. In doubt the answer is no, since the release checks again.
 func (s *Reader) isOutdated(ctx context.Context, d *history.Draft, all []history.Draft, cases map[hotline.CaseID]*history.Case) bool {
-	d = draft.WholeAct(d, all)
+	d = compose.WholeAct(d, all)
 	h := &d.Statement.Header
 	if !form.IsFollowUp(h.Kind) || h.Case == nil {
 		return false
@@ -336,7 +336,7 @@ func (s *Reader) isOutdated(ctx context.Context, d *history.Draft, all []history
 	if _, tried := cases[*h.Case]; !tried && len(cases) < maxAgendaCases {
 		cases[*h.Case], _ = s.History(ctx, *h.Case)
 	}
-	return cases[*h.Case] != nil && draft.CheckUpToDate(cases[*h.Case], d) != nil
+	return cases[*h.Case] != nil && compose.CheckUpToDate(cases[*h.Case], d) != nil
 }
 
 // wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty. several

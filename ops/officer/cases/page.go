@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -128,7 +128,7 @@ func (s *Reader) addTrail(ctx context.Context, c *view.Case, past *history.Case,
 // unwarned returns our open duties to alert, once for each party that has neither an alert nor a
 // draft of one.
 func unwarned(c *view.Case, past *history.Case) (list []desk.DutyView) {
-	waiting := seq.Without(past.Notified(), draft.WarnedParties(past, c.Drafts)...)
+	waiting := seq.Without(past.Notified(), compose.WarnedParties(past, c.Drafts)...)
 	for _, d := range c.Owed {
 		assessment := past.File.Find(d.Subject)
 		for _, p := range waiting {
@@ -255,7 +255,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 	}
 	for n := range c.Drafts {
 		d := &c.Drafts[n]
-		if slices.ContainsFunc(c.Drafts, func(x history.Draft) bool { return draft.BelongsToCorrection(&x, d) }) {
+		if slices.ContainsFunc(c.Drafts, func(x history.Draft) bool { return compose.BelongsToCorrection(&x, d) }) {
 			continue // it is released with its correction
 		}
 		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -97,14 +97,14 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 				assessed[*st.InCase()] = b.Facts.Sectors
 			}
 		case *hotline.Detection:
-			x := hitSummary{EventCount: plan.EventCount{Count: 1, First: st.Header.Detected}}
+			x := hitSummary{EventCount: compose.EventCount{Count: 1, First: st.Header.Detected}}
 			if b.Hit != nil {
 				x = summarizeHit(b.Hit)
 			}
 			x.sectors = assessed[*st.InCase()]
 			detected = append(detected, x)
 		case *hotline.Inquiry:
-			if t, ok := plan.EventCountInInquiry(b); ok {
+			if t, ok := compose.EventCountInInquiry(b); ok {
 				asked = append(asked, hitSummary{EventCount: t, sources: b.Networks})
 			}
 		}
@@ -161,13 +161,13 @@ func (s *Reader) checkSuiteAllowsPicture() error {
 // hitSummary is an EventCount with the source addresses, which distinguish hits that began in the
 // same second.
 type hitSummary struct {
-	plan.EventCount
+	compose.EventCount
 	sources []string // source networks, in CIDR notation
 	sectors []uint16
 }
 
 func summarizeHit(h *hotline.Hit) hitSummary {
-	return hitSummary{EventCount: plan.SensorEventsInHit(h), sources: plan.HostPrefixes(h.From)}
+	return hitSummary{EventCount: compose.SensorEventsInHit(h), sources: compose.HostPrefixes(h.From)}
 }
 
 // summarizesSameHit reports whether two summaries are of one hit. Its count may have grown in

@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -91,7 +90,7 @@ func (m *Message) take(in *form.Input) {
 // statement that the form refers to, or is nil.
 func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) error {
 	if m.Kind == hotline.KindAlert {
-		subject = plan.AlertSource(m.known.Case, m.To, subject)
+		subject = AlertSource(m.known.Case, m.To, subject)
 	}
 	in, subject, err := m.takeOutValues(in, subject)
 	if err != nil {

@@ -12,11 +12,9 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -41,7 +39,7 @@ func (m *Message) inheritTold(chosen hotline.TLP, fallback hotline.Body) hotline
 // takeOutValues removes the values under "wrong" and "remove" from what a follow-up inherits and
 // from the lists among its answers, and plans the retractions that clear the wrong ones.
 func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.Input, hotline.Body, error) {
-	wrong := plan.TypedValues(slices.Compact(slices.Sorted(slices.Values(in.Wrong))))
+	wrong := TypedValues(slices.Compact(slices.Sorted(slices.Values(in.Wrong))))
 	all := slices.Concat(wrong, in.Remove)
 	if len(all) == 0 {
 		return in, inherited, nil
@@ -55,9 +53,9 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 		if i < len(wrong) {
 			name = schema.Wrong
 		}
-		if m.told == nil || !slices.ContainsFunc(plan.Correct(m.known.Case, m.To, plan.TypedValues{value}).Retract,
+		if m.told == nil || !slices.ContainsFunc(Correct(m.known.Case, m.To, TypedValues{value}).Retract,
 			func(e *history.Entry) bool { // what stands only in words can be wrong, but is on no list
-				return name == schema.Wrong || len(plan.TypedValues{value}.ListedIn(e.Statement, e.Body)) > 0
+				return name == schema.Wrong || len(TypedValues{value}.ListedIn(e.Statement, e.Body)) > 0
 			}) {
 			return nil, nil, fault.WithHint(fault.SayWrong(name, "not-listed", "text", prose.OneLine(value)),
 				"hotline show "+m.Re.Short()+" lists the addresses of the case")
@@ -80,10 +78,10 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 	return in, rest.Body(), nil
 }
 
-func (m *Message) planCorrection(wrong plan.TypedValues) {
-	correct := plan.Correct
+func (m *Message) planCorrection(wrong TypedValues) {
+	correct := Correct
 	if slices.Contains(casefile.SaidAnew, m.Kind) {
-		correct = plan.CorrectUnwarned
+		correct = CorrectUnwarned
 	}
 	m.correction = messageCorrection{correct(m.known.Case, m.To, wrong), wrong}
 }
@@ -113,8 +111,8 @@ func NoteUnusedReleaser(m *Message, name string) {
 
 // messageCorrection is the part of a message that takes back wrong values.
 type messageCorrection struct {
-	plan.Correction
-	wrong plan.TypedValues
+	Correction
+	wrong TypedValues
 }
 
 // without returns the rows that remain of t.
@@ -184,11 +182,11 @@ func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {
 // name, and refuses parts that differ. They keep old labels and skip the check of addresses, so
 // they must hold nothing of the drafter's own.
 func (s *Composer) VerifyCorrection(m *Message, d *history.Draft) error {
-	parts := draft.CorrectionParts(d)
+	parts := CorrectionParts(d)
 	if len(parts) == 0 {
 		return nil
 	}
-	var wrong plan.TypedValues
+	var wrong TypedValues
 	for _, x := range parts {
 		if x.Statement.Header.Kind != hotline.KindRetract {
 			continue // the words of a restatement may quote anything
@@ -229,7 +227,7 @@ func (s *Composer) searchLinkedCases(m *Message) {
 }
 
 // restates reports whether the supplement itself says all that r would, to the same readers.
-func (m *Message) restates(r *plan.Restatement) bool {
+func (m *Message) restates(r *Restatement) bool {
 	facts := cmp.Or(history.IncidentFactsOf(m.Body), new(hotline.Facts))
 	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && len(r.Details) == 0 && r.TLP == m.TLP &&
 		seq.Covers(history.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
@@ -239,7 +237,7 @@ func (m *Message) restates(r *plan.Restatement) bool {
 // restatements returns the statements that replace the reports of r: one like the main report, and
 // one of each kind whose details would otherwise be lost. If an alert has no room for all their
 // words, a supplement has the whole text.
-func (s *Composer) restatements(m *Message, r *plan.Restatement) (list []*Message, _ error) {
+func (s *Composer) restatements(m *Message, r *Restatement) (list []*Message, _ error) {
 	old := r.Like.Statement
 	text, language := r.Text(prose.Restatement(), m.correction.wrong)
 	add := func(k hotline.Kind, body hotline.Body) *Message {
@@ -250,7 +248,7 @@ func (s *Composer) restatements(m *Message, r *plan.Restatement) (list []*Messag
 	}
 	short := text
 	if casefile.IsAlert(r.Like.Kind) {
-		short = plan.FirstWords(text, hotline.MaxAlertWords)
+		short = FirstWords(text, hotline.MaxAlertWords)
 		x := add(hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: language, Text: short})
 		x.Re, x.Detected, x.Assessed = old.Header.Re, cmp.Or(old.Header.Detected, m.known.Case.Detected), old.Header.Assessed
 		if carried := old.Carried(); carried != nil {

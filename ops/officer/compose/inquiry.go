@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -348,7 +347,7 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 		theirs.Rows = slices.DeleteFunc(slices.Clone(theirs.Rows), func(r hotline.TrafficRow) bool {
 			return slices.Contains(wrong, r.Source)
 		})
-		all = plan.MergeSamples(all, theirs)
+		all = MergeSamples(all, theirs)
 		history.ReadUndated(&m.undated, e.Body)
 	}
 	if since > 0 { // If not all rounds fit, the oldest rows are cut.
@@ -373,7 +372,7 @@ func takenBackIn(f *casefile.File, e *history.Entry) []string {
 
 // withTrail adds the rows that were withheld from t for their targets, without those. Their sources
 // are where the trail leads, unless another party than the readers lists them.
-func withTrail(t hotline.Traffic, r *plan.Audience, readers []hotline.Party) hotline.Traffic {
+func withTrail(t hotline.Traffic, r *Audience, readers []hotline.Party) hotline.Traffic {
 	held := t.WithoutTargets().Rows
 	for _, row := range r.Traffic.WithoutTargets().Rows {
 		if !slices.Contains(held, row) && len(seq.Without(r.Owners.Of(history.Addr(row.Source)), readers...)) == 0 {
@@ -398,7 +397,7 @@ func TruncatedAddressListNote(h *hotline.Hit, language string) string {
 // incomplete, unless the officer has replaced that list.
 func (m *Message) appendTruncationNote() {
 	q, ok := m.Body.(*hotline.Inquiry)
-	if !ok || m.Hit == nil || !slices.Equal(q.Networks, plan.HostPrefixes(m.Hit.From)) {
+	if !ok || m.Hit == nil || !slices.Equal(q.Networks, HostPrefixes(m.Hit.From)) {
 		return
 	}
 	if text := TruncatedAddressListNote(m.Hit, q.Language); text != "" && len(q.Questions) > 0 {

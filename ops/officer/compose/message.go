@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 )
 
 // Message holds the choices of an officer for a statement. Prepare adds the rest of the header.
@@ -140,7 +139,7 @@ func EachRemark(m *Message) iter.Seq2[string, []string] {
 }
 
 // CorrectionOf returns what a message takes back.
-func CorrectionOf(m *Message) *plan.Correction { return &m.correction.Correction }
+func CorrectionOf(m *Message) *Correction { return &m.correction.Correction }
 
 // WrongOf returns the values that the correction of m takes back.
 func WrongOf(m *Message) []string { return m.correction.wrong }

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
@@ -119,7 +118,7 @@ func (m *Message) addFutureRowsRemark(t hotline.Traffic, now hotline.Time) {
 
 // addWithheldTargetsRemarks tells the author which targets a list of networks assigns to a reader,
 // and which go to no reader.
-func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traffic) {
+func (m *Message) addWithheldTargetsRemarks(r *Audience, kept hotline.Traffic) {
 	type cause struct{ name, parties string }
 	var order []cause
 	targets := map[cause][]string{}

@@ -14,11 +14,9 @@ import (
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/input/reading/values"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -50,7 +48,7 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 		return err
 	}
 	if len(repeated.Rows) > 0 {
-		all, meant = plan.MergeSamples(repeated, all), true
+		all, meant = MergeSamples(repeated, all), true
 	}
 	if (m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert) && c.Adopts() == "" {
 		all = in.Refers.Ends.Turn(all) // the detection may have been signed before the officer knew
@@ -104,28 +102,28 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 }
 
 // chooseTraffic returns the observations that a message could hold: those that the officer entered,
-// and those inherited from the hit or the case. meant is as in plan.Audience.
+// and those inherited from the hit or the case. meant is as in Audience.
 func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.Input,
 	inherited hotline.Body) (_ hotline.Traffic, meant bool) {
 	c := m.known.Case
 	switch {
 	case m.Kind == hotline.KindDetection && len(entered.Rows) > 0:
 		// A detection's own observations take the place of its hit's, so they must include those.
-		return plan.MergeSamples(entered, c.Traffic), given
+		return MergeSamples(entered, c.Traffic), given
 	case m.Kind == hotline.KindDetection && len(hotline.TrafficOf(m.asked).Rows) > len(c.Traffic.Rows):
 		return hotline.TrafficOf(m.asked), given
 	case form.IsFollowUp(m.Kind) && len(entered.Rows) > 0 && !in.WholeBody:
-		return plan.FollowUpTraffic(history.TrafficOf(inherited), entered), given
+		return FollowUpTraffic(history.TrafficOf(inherited), entered), given
 	case given, m.Kind == hotline.KindDetection:
 	case m.Kind == hotline.KindInquiry && m.Hit != nil:
 		return c.Traffic, m.Hit.Direction == hotline.HitInbound
 	case m.Kind == hotline.KindInquiry && len(m.Requests) > 0 && len(m.To) == 1:
 		// The addressee knows these rows, but can pass on only what the inquiry holds.
-		return m.correction.without(plan.MergeSamples(c.ReportedBy(m.To[0]), history.LastSentTo(c, m.To[0]))), true
+		return m.correction.without(MergeSamples(c.ReportedBy(m.To[0]), history.LastSentTo(c, m.To[0]))), true
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
-		return draft.ObservedRows(c), false
+		return ObservedRows(c), false
 	case m.Kind == hotline.KindAlert:
-		return draft.ValuesTakenBack(c).TakeBackFromTraffic(plan.AlertTraffic(c, m.To, in.Targets != nil)), false
+		return ValuesTakenBack(c).TakeBackFromTraffic(AlertTraffic(c, m.To, in.Targets != nil)), false
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
 		return history.TrafficOf(inherited), false
 	}
@@ -142,7 +140,7 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 	case len(m.To) == 1 && s.From.Report != nil && !given:
 		for _, e := range s.From.Copied() {
 			history.ReadUndated(&m.undated, e.Body)
-			t = plan.MergeSamples(t, history.TrafficOf(e.Body))
+			t = MergeSamples(t, history.TrafficOf(e.Body))
 		}
 		t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool {
 			owners := cmp.Or(s.From.Owners, new(history.Owners)).Of(history.Addr(row.Source))
@@ -162,12 +160,12 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 // audienceOf determines which party owns each target. It starts from the parties' lists of
 // networks, and applies the officers' decisions on top, the newest last.
 func (s *Composer) audienceOf(m *Message, t hotline.Traffic, networks []netip.Prefix,
-	readers []hotline.Party) (*plan.Audience, error) {
+	readers []hotline.Party) (*Audience, error) {
 	if s.From.Owners == nil {
 		return nil, cmp.Or(s.From.OwnersErr, errors.New("the lists of networks were not fetched"))
 	}
 	owners := s.From.Owners.Unsettled()
-	r := plan.NewAudience(m.known.Case, owners, t)
+	r := NewAudience(m.known.Case, owners, t)
 	if form.IsFollowUp(m.Kind) && len(readers) == 1 {
 		if told := r.Case.Told(readers, 0); told != nil {
 			// The reader has these targets already, whoever claims them now.
@@ -197,7 +195,7 @@ func (s *Composer) audienceOf(m *Message, t hotline.Traffic, networks []netip.Pr
 }
 
 // splitByVictim fills the form again for each victim, and once for all other readers.
-func (s *Composer) splitByVictim(m *Message, in *form.Input, r *plan.Audience, readers []hotline.Party) error {
+func (s *Composer) splitByVictim(m *Message, in *form.Input, r *Audience, readers []hotline.Party) error {
 	for _, group := range r.Groups(readers) {
 		own := *in
 		if own.Observations = []string{form.NoRows}; m.Kind == hotline.KindAssessment {
@@ -256,7 +254,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	if len(t.Rows) > hotline.MaxTrafficRows/2 {
 		// The limit can be reached early, because before suite 3 observations count against the
 		// limit on indicators.
-		t.Rows = plan.OrderInTurns(plan.OrderByEnds(t.Rows), partyOf)
+		t.Rows = OrderInTurns(OrderByEnds(t.Rows), partyOf)
 	}
 	values.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
@@ -276,7 +274,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 
 // setTrafficFor writes the observations that an audience has chosen for some readers, with the
 // notes that they need to weigh them.
-func (s *Composer) setTrafficFor(m *Message, r *plan.Audience, t hotline.Traffic, readers []hotline.Party) error {
+func (s *Composer) setTrafficFor(m *Message, r *Audience, t hotline.Traffic, readers []hotline.Party) error {
 	if len(t.Rows) > 0 && t.Omitted < r.Traffic.Omitted {
 		values.AddRowNote(m.Body, values.SampleNote)
 	}
@@ -300,7 +298,7 @@ func (s *Composer) enteredTraffic(m *Message, in *form.Input) (_ hotline.Traffic
 		return hotline.Traffic{}, false, err
 	}
 	m.addPastedRowsRemarks(p)
-	m.addFutureRowsRemark(plan.MergeSamples(p.Traffic(), c.Traffic), s.Time())
+	m.addFutureRowsRemark(MergeSamples(p.Traffic(), c.Traffic), s.Time())
 	for _, row := range p.Rows {
 		if in.IsLog && row.Guessed&values.NoTime == 0 {
 			m.logged = append(m.logged, row.TrafficRow)

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -29,7 +28,7 @@ func (s *Composer) Withhold(m *Message) error {
 	for _, part := range append([]*Message{m}, m.splitByVictimParty()...) {
 		readers := history.SortedParties(slices.Concat(part.To, part.Notify))
 		r := m.known.Restricted(readers).Except(m.own.Add(m.known.Case.Assessed(readers)))
-		found := slices.Concat(r.In(part.Body), plan.WithholdCodes(part.Body, r))
+		found := slices.Concat(r.In(part.Body), WithholdCodes(part.Body, r))
 		if len(found) == 0 {
 			continue
 		}
@@ -44,7 +43,7 @@ func (s *Composer) Withhold(m *Message) error {
 		if err := s.setTraffic(part, hotline.Traffic{}, nil, nil); err != nil {
 			return err
 		}
-		if err := s.setTraffic(part, plan.Withhold(part.Body, t, r), readers, nil); err != nil {
+		if err := s.setTraffic(part, Withhold(part.Body, t, r), readers, nil); err != nil {
 			return err
 		}
 	}
@@ -86,7 +85,7 @@ func (s *Composer) noteTyped(m *Message, in *form.Input, inherited hotline.Body)
 	}
 	if h := m.known.Case.Hit; h != nil && m.Kind == hotline.KindAssessment {
 		incident, severity := sensor.Classify(h)
-		proposed = slices.Concat(proposed, plan.RuleTexts(h), plan.HostPrefixes(h.From),
+		proposed = slices.Concat(proposed, RuleTexts(h), HostPrefixes(h.From),
 			[]string{history.Code(schema.Incident, incident), history.Code(schema.Severity, severity)})
 	}
 	for _, e := range s.From.Copied() {

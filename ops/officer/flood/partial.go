@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -206,7 +206,7 @@ func (p *Plan) withoutReplaced(drafts []history.Draft) []history.Draft {
 			continue
 		}
 		gone[x.job.Replaces] = true
-		for _, list := range draft.ListsOf(x.job.Replaces, drafts) {
+		for _, list := range compose.ListsOf(x.job.Replaces, drafts) {
 			gone[list.Statement.ID] = true
 		}
 	}

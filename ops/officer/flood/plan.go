@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -154,7 +153,7 @@ func (p *Plan) resume(ctx context.Context, j *job) (*item, error) {
 	}
 	p.locate(x.Line, x.sample.ID, p.drafts, logged)
 
-	isListed := len(draft.ListsOf(x.sample.ID, p.drafts)) > 0 || logged != nil && len(logged.ListsOf(x.sample.ID)) > 0
+	isListed := len(compose.ListsOf(x.sample.ID, p.drafts)) > 0 || logged != nil && len(logged.ListsOf(x.sample.ID)) > 0
 	if x.HasList = j.NeedsList && !isListed; x.HasList && !x.isPending {
 		x.Step = ListOnly
 	}
@@ -170,7 +169,7 @@ func (p *Plan) locate(l *Line, request hotline.ID, drafts []history.Draft, c *hi
 		l.found = placeInLog(c.Find(request))
 	}
 
-	if waiting := draft.ListsOf(request, drafts); len(waiting) > 0 {
+	if waiting := compose.ListsOf(request, drafts); len(waiting) > 0 {
 		l.listFound = p.placeOfDraft(waiting[0])
 	} else if c != nil {
 		if lists := c.ListsOf(request); len(lists) > 0 {

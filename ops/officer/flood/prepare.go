@@ -18,12 +18,11 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
@@ -375,7 +374,7 @@ func (t *Table) heldBack() (count int, states []hotline.Party) {
 
 // withoutCorrected takes out the addresses that we have called wrong in a case, and says so.
 func (p *Plan) withoutCorrected(c *history.Case, rows []hotline.TrafficRow) []hotline.TrafficRow {
-	wrong := draft.ValuesTakenBack(c)
+	wrong := compose.ValuesTakenBack(c)
 	if len(wrong) == 0 {
 		return rows
 	}
@@ -493,7 +492,7 @@ func (d *divider) answersFor(j *job, c *earlierCase, rows []hotline.TrafficRow) 
 		language = string(d.format.Language())
 	}
 	say := func(text codebook.Key) string { return form.CodebookFor(language).Text(text) }
-	sample := plan.SampleRows(rows, d.roomForRows(j))
+	sample := compose.SampleRows(rows, d.roomForRows(j))
 	closing := []string{say("write.flood-forged")}
 	if sample.Omitted > 0 {
 		closing = append(closing, say("write.flood-sample"))

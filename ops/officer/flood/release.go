@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -58,7 +57,7 @@ func Together(st *hotline.Statement, body hotline.Body, all []history.Draft) (dr
 		}
 		drafts = append(drafts, d)
 	}
-	if len(drafts) == 1 && drafts[0].Statement.ID == st.ID && !draft.IsDraftedList(drafts[0]) {
+	if len(drafts) == 1 && drafts[0].Statement.ID == st.ID && !compose.IsDraftedList(drafts[0]) {
 		return nil
 	}
 	return drafts
@@ -67,7 +66,7 @@ func Together(st *hotline.Statement, body hotline.Body, all []history.Draft) (dr
 // isPlainList reports whether a draft is a list that has no words of its drafter, and the label of
 // its request if that is among all.
 func isPlainList(d *history.Draft, all []history.Draft) bool {
-	if !draft.IsDraftedList(d) {
+	if !compose.IsDraftedList(d) {
 		return false
 	}
 	h := &d.Statement.Header
@@ -142,7 +141,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 	}
 	for n, d := range drafts {
 		sample := d.Statement.ID
-		if draft.IsDraftedList(d) {
+		if compose.IsDraftedList(d) {
 			sample = *d.Statement.Header.Re
 		}
 		l := lines[sample]
@@ -166,7 +165,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id 
 // take adds a reviewed draft to a line.
 func (l *Line) take(d *history.Draft, r *officer.SigningReview) {
 	l.reviews = append(l.reviews, r)
-	if draft.IsDraftedList(d) {
+	if compose.IsDraftedList(d) {
 		l.HasList = true
 		l.setRows(r.Listed)
 		return
@@ -196,7 +195,7 @@ func (r *Release) Send(ctx context.Context, s *officer.Session, given officer.Co
 		case part.Skipped:
 		case part.Err != nil:
 			l.Err = cmp.Or(l.Err, part.Err)
-		case draft.IsDraftedList(part.Draft):
+		case compose.IsDraftedList(part.Draft):
 			l.ListSent = part.Sent
 		default:
 			l.Sent = part.Sent
@@ -234,5 +233,5 @@ func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []h
 // ListsOf returns the lists among all that follow a draft. A corrected request has one for
 // each round that it replaces.
 func ListsOf(d *history.Draft, all []history.Draft) []*history.Draft {
-	return draft.ListsReleasedWith(d, all)
+	return compose.ListsReleasedWith(d, all)
 }

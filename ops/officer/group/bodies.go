@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -66,9 +66,9 @@ func KindsAllowedInCase() (list []hotline.Kind) {
 // Limits on the bodies that are fetched for one case. Each party has its own share, so that one
 // that floods a case cannot push out another's statements.
 const (
-	maxDecidingPerParty = draft.MaxRestatements // statements for which history.Decides is true
-	maxDecidingOfOthers = 384                   // the same, of all other parties together
-	maxOtherBodies      = 64                    // texts, positions and the like
+	maxDecidingPerParty = compose.MaxRestatements // statements for which history.Decides is true
+	maxDecidingOfOthers = 384                     // the same, of all other parties together
+	maxOtherBodies      = 64                      // texts, positions and the like
 )
 
 // entriesToOpen chooses the statements of a case whose bodies are fetched. The newest come first in

@@ -12,10 +12,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
@@ -58,7 +56,7 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 	}
 	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
 		AddHitDefaults(a, d.Hit)
-		wrong := draft.ValuesTakenBack(s.From.Case)
+		wrong := compose.ValuesTakenBack(s.From.Case)
 		a[schema.Indicator], a[schema.Network] = wrong.Without(a[schema.Indicator]), wrong.Without(a[schema.Network])
 		addClassificationDefaults(a, d.Hit)
 	}
@@ -166,7 +164,7 @@ func tlpAsFormAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefi
 
 // AddHitDefaults adds the answers that a sensor's hit supports. The officer judges the rest.
 func AddHitDefaults(a form.Answers, h *hotline.Hit) {
-	a[schema.Indicator] = plan.RuleTexts(h)
+	a[schema.Indicator] = compose.RuleTexts(h)
 	if h.Source == sensor.SourceInquiry {
 		a[schema.Notify] = []string{h.Sensor} // propose notifying the party that asked
 	}
@@ -176,7 +174,7 @@ func AddHitDefaults(a form.Answers, h *hotline.Hit) {
 	if h.Direction != hotline.HitOutbound {
 		return
 	}
-	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(form.OriginsOfHit(h))
+	a[schema.Relation], a[schema.Network] = []string{"origin"}, compose.HostPrefixes(form.OriginsOfHit(h))
 	setUnlessEmpty(a, schema.Note, compose.TruncatedAddressListNote(h, ""))
 }
 
@@ -194,7 +192,7 @@ func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a[schema.To] = []string{string(from[0])}
 	}
-	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(form.OriginsOfHit(h))
+	a[schema.Indicator], a[schema.Network] = append(compose.RuleTexts(h), compose.SensorEventsInHit(h).String()), compose.HostPrefixes(form.OriginsOfHit(h))
 	b := form.CodebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {

@@ -7,9 +7,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -28,14 +28,14 @@ func FactsForFurther(c *history.Case, owners *history.Owners, to hotline.Party) 
 		return a
 	}
 	sources := seq.Map(told.Traffic.Rows, func(row hotline.TrafficRow) string { return row.Source })
-	networks := seq.Union(told.Facts.Networks, plan.HostPrefixes(sources))
+	networks := seq.Union(told.Facts.Networks, compose.HostPrefixes(sources))
 	b := &hotline.Alert{Facts: hotline.Facts{Title: told.Facts.Title, Networks: networks[:min(len(networks), hotline.MaxNetworks)]}}
 	// Before suite 3 the rows are among the indicators.
 	_, b.Facts.Indicators = hotline.SplitTraffic(told.Facts.Indicators)
 	b.Text = officersWords(c, newest)
 	readers := []hotline.Party{to}
-	plan.NewAudience(c, owners, told.Traffic).Redact(b, readers, false)
-	plan.Withhold(b, hotline.Traffic{}, (&history.Known{Case: c, Owners: owners}).Restricted(readers))
+	compose.NewAudience(c, owners, told.Traffic).Redact(b, readers, false)
+	compose.Withhold(b, hotline.Traffic{}, (&history.Known{Case: c, Owners: owners}).Restricted(readers))
 	setUnlessEmpty(a, schema.Title, b.Facts.Title)
 	setUnlessEmpty(a, schema.Text, b.Text)
 	a[schema.Indicator], a[schema.Network] = b.Facts.Indicators, b.Facts.Networks
@@ -46,7 +46,7 @@ func FactsForFurther(c *history.Case, owners *history.Owners, to hotline.Party) 
 // itself a correction, which it is not for a further party. So its words come from the alert that
 // it replaces, with the wrong values marked, and only if the restatement still says the same.
 func officersWords(c *history.Case, alert *history.Entry) string {
-	var wrong plan.TypedValues
+	var wrong compose.TypedValues
 	restated := map[hotline.ID]bool{}
 	for _, correction := range c.File.Corrections() {
 		values, _ := correction.Wrong() // without them, the comparison below fails

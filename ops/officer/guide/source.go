@@ -9,11 +9,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -64,7 +63,7 @@ func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []history.D
 	}
 	for _, d := range drafts {
 		logged := c.Find(d.Statement.ID) != nil
-		if h := &d.Statement.Header; draft.IsAlertInCase(h, src.In) && !logged {
+		if h := &d.Statement.Header; compose.IsAlertInCase(h, src.In) && !logged {
 			src.Done = append(src.Done, WarningStep{Statement: d.Statement, WaitsFor: own.Officer(d.Next())})
 			src.alerted = append(src.alerted, h.To...)
 			src.label = hotline.StrictestTLP(src.label, h.TLP)
@@ -233,7 +232,7 @@ func GroupByVictim(self hotline.Party, c *history.Owners, observations hotline.T
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(parties)) {
-		v.Proposed = append(v.Proposed, Victim{p, plan.FilterByTarget(observations, func(target netip.Addr) bool {
+		v.Proposed = append(v.Proposed, Victim{p, compose.FilterByTarget(observations, func(target netip.Addr) bool {
 			return c.Only(target, p)
 		})})
 	}

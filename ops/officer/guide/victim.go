@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -43,8 +43,8 @@ func (s *Asker) unwarnedAddressees(f *form.Form) []hotline.Party {
 // readersOfChange returns who gets an addition or a correction. A value that several states were
 // told together is taken back from them all. For anything else the officer says which is meant.
 func (s *Asker) readersOfChange(asked []hotline.Party, given form.Answers) ([]hotline.Party, error) {
-	wrong := plan.TypedValues(form.NonEmptyValues(given, schema.Wrong))
-	if len(asked) == 1 || len(wrong) > 0 && plan.CorrectUnwarned(s.From.Case, asked, wrong).Retract != nil {
+	wrong := compose.TypedValues(form.NonEmptyValues(given, schema.Wrong))
+	if len(asked) == 1 || len(wrong) > 0 && compose.CorrectUnwarned(s.From.Case, asked, wrong).Retract != nil {
 		return asked, nil
 	}
 	if to := hotline.Party(given.Text(schema.To)); slices.Contains(asked, to) {
@@ -157,7 +157,7 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 	a := maps.Clone(given)
 	maps.DeleteFunc(a, func(name string, _ []string) bool { return given.Text(name) == "" && len(given[name]) < 2 })
 	words := codebook.Key("write.adds-traffic")
-	if wrong := plan.TypedValues(form.NonEmptyValues(a, schema.Wrong)); len(wrong) > 0 {
+	if wrong := compose.TypedValues(form.NonEmptyValues(a, schema.Wrong)); len(wrong) > 0 {
 		var err error
 		if about, usual, err = s.sayAnew(readers, wrong); err != nil {
 			return nil, nil, err
@@ -200,15 +200,15 @@ func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.An
 
 // sayAnew returns the first statement that a correction replaces, and the answers that say all of
 // them anew without the wrong values. Compose adds the rows.
-func (s *Asker) sayAnew(readers []hotline.Party, wrong plan.TypedValues) (*history.Entry, form.Answers, error) {
+func (s *Asker) sayAnew(readers []hotline.Party, wrong compose.TypedValues) (*history.Entry, form.Answers, error) {
 	c := s.From.Case
 	for _, value := range wrong {
-		if plan.CorrectUnwarned(c, readers, plan.TypedValues{value}).Retract == nil {
+		if compose.CorrectUnwarned(c, readers, compose.TypedValues{value}).Retract == nil {
 			return nil, nil, fault.WithHint(fault.SayWrong(schema.Wrong, "not-listed", "text", prose.OneLine(value)),
 				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract ID takes back a whole statement")
 		}
 	}
-	retracted := plan.CorrectUnwarned(c, readers, wrong).Retract
+	retracted := compose.CorrectUnwarned(c, readers, wrong).Retract
 	first := slices.MinFunc(retracted, func(a, b *history.Entry) int {
 		return slices.Index(casefile.SaidAnew, a.Kind) - slices.Index(casefile.SaidAnew, b.Kind)
 	})

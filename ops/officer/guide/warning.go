@@ -12,11 +12,9 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
 )
@@ -350,9 +348,9 @@ func (p *Planner) isRuledOut(party hotline.Party, targets ...netip.Addr) bool {
 // proposeParties returns the parties that list a target as theirs, and the party whose inquiry the
 // case adopts.
 func (p *Planner) proposeParties() (list []hotline.Party, err error) {
-	if p.Hit, p.Traffic = p.From.Case.Hit, draft.ObservedRows(p.From.Case); !p.detected() {
+	if p.Hit, p.Traffic = p.From.Case.Hit, compose.ObservedRows(p.From.Case); !p.detected() {
 		if read, err := p.ReadRows(hotline.KindDetection, p.Given); err == nil && read.FirstOpen() == nil {
-			p.Traffic = plan.MergeSamples(read.Traffic(), p.Traffic) // another answer was refused
+			p.Traffic = compose.MergeSamples(read.Traffic(), p.Traffic) // another answer was refused
 		}
 	}
 	if p.Hit != nil && p.Hit.Source == sensor.SourceInquiry {

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 )
 
 // Promise: where no list says whose a target is, its row goes without it. A target goes only to the
@@ -29,7 +29,7 @@ func TestRowGoesWithoutAnUndecidedTarget(t *testing.T) {
 		owners := new(history.Owners)
 		owners.AddList("XB", []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24"), netip.MustParsePrefix(ofBoth + "/32")})
 		owners.AddList("XC", []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")})
-		a := plan.NewAudience(history.OfHit("XA", nil), owners, hotline.Traffic{Rows: c.seen})
+		a := compose.NewAudience(history.OfHit("XA", nil), owners, hotline.Traffic{Rows: c.seen})
 		if got := a.TrafficFor("XB").Rows; !slices.Equal(got, c.want) {
 			t.Errorf("%s: XB gets %v, want %v", name, got, c.want)
 		}

@@ -8,11 +8,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -96,7 +95,7 @@ func (s *Log) FindDraft(ctx context.Context, id string) (*history.Draft, error) 
 	if err != nil {
 		return nil, err
 	}
-	return draft.WholeAct(d, list), nil
+	return compose.WholeAct(d, list), nil
 }
 
 // Draft finds a draft by a prefix of its id, and checks that this officer can release it.
@@ -146,12 +145,12 @@ func (s *Log) DraftsInCase(ctx context.Context, id string) (list []*history.Draf
 	}
 
 	in := own[0].Statement.Header.Case
-	list = slices.DeleteFunc(slices.Clone(own), func(d *history.Draft) bool { return !draft.IsAlertInCase(&d.Statement.Header, in) })
+	list = slices.DeleteFunc(slices.Clone(own), func(d *history.Draft) bool { return !compose.IsAlertInCase(&d.Statement.Header, in) })
 	if len(list) == 0 {
 		if err := s.checkCaseMeansDraft(ctx, own); err != nil {
 			return nil, err
 		}
-		list = append(own, draft.ListsReleasedWith(own[0], all)...)
+		list = append(own, compose.ListsReleasedWith(own[0], all)...)
 	}
 	for _, d := range list {
 		if err := s.checkReleasable(d); err != nil {
@@ -170,11 +169,11 @@ func wholeDraftsInCase(all []history.Draft, prefix string) (list []*history.Draf
 		if in := d.Statement.Header.Case; in == nil || !strings.HasPrefix(in.ID.String(), prefix) || isPart[d.Statement.ID] {
 			continue
 		}
-		whole := draft.WholeAct(d, all)
+		whole := compose.WholeAct(d, all)
 		if slices.ContainsFunc(list, func(x *history.Draft) bool { return x.Statement.ID == whole.Statement.ID }) {
 			continue
 		}
-		for _, part := range slices.Concat(whole.Further, draft.ListsReleasedWith(whole, all)) {
+		for _, part := range slices.Concat(whole.Further, compose.ListsReleasedWith(whole, all)) {
 			isPart[part.Statement.ID] = true
 		}
 		list = append(list, whole)
@@ -223,7 +222,7 @@ func (s *Log) CheckTurnAgain(ctx context.Context, d *history.Draft) error {
 	} else if err != nil {
 		return err
 	}
-	return draft.CheckTurn(c, d, drafts)
+	return compose.CheckTurn(c, d, drafts)
 }
 
 // DraftAsksAboutHit reports whether a draft is an ACTUAL inquiry that names every listed source
@@ -232,7 +231,7 @@ func DraftAsksAboutHit(d *history.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
 	return ok && d.Statement.Header.Status == hotline.Actual && len(from) > 0 &&
-		seq.Covers(from, d.Statement.Header.To) && seq.Covers(q.Networks, plan.HostPrefixes(h.From))
+		seq.Covers(from, d.Statement.Header.To) && seq.Covers(q.Networks, compose.HostPrefixes(h.From))
 }
 
 // FindDraftInquiries returns the draft inquiries about the given hits, by hit key. Such a hit

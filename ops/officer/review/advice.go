@@ -13,13 +13,11 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -319,7 +317,7 @@ func (x *adviser) addMisdirected() {
 		x.say(Unchecked, "write.check-owners-unknown")
 		return
 	}
-	warned := slices.Concat(x.Header.To, draft.WarnedParties(c, x.Around.Drafts))
+	warned := slices.Concat(x.Header.To, compose.WarnedParties(c, x.Around.Drafts))
 	if len(x.Header.Notify) > 0 {
 		warned = slices.Concat(warned, x.Header.Notify, c.Notified())
 	}
@@ -343,7 +341,7 @@ func (x *adviser) missingSources() (list []string) {
 		}
 		named, networks := history.Mentions(part.Body)
 		restricted := cmp.Or(compose.KnownOf(x.Message), &history.Known{Case: x.Around.Case}).Restricted(part.To)
-		for _, row := range draft.ObservedRows(x.Around.Case).Rows {
+		for _, row := range compose.ObservedRows(x.Around.Case).Rows {
 			source, err := netip.ParseAddr(row.Source)
 			if err == nil && !slices.Contains(named, source) && !compose.AnyNetworkContains(networks, source) &&
 				restricted.Words[row.Source].Party == "" {
@@ -452,7 +450,7 @@ func (x *adviser) addOnlyText() {
 	}
 	typed := &hotline.Alert{Facts: *facts}
 	if hit := x.Around.Case.Hit; hit != nil {
-		typed.Facts.Indicators = seq.Without(facts.Indicators, append(plan.RuleTexts(hit), plan.SensorEventsInHit(hit).String())...)
+		typed.Facts.Indicators = seq.Without(facts.Indicators, append(compose.RuleTexts(hit), compose.SensorEventsInHit(hit).String())...)
 	}
 	_, typed.Facts.Indicators = hotline.SplitTraffic(typed.Facts.Indicators)
 	for _, text := range x.format.PreSigningCautions(nil, typed) {

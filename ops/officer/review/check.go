@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -253,7 +252,7 @@ func OfMessage(m *compose.Message, drafts []history.Draft) (*Check, error) {
 func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Body) {
 	c.found.Compare(known, h, body)
 	if casefile.IsReport(h.Kind) || h.Kind == hotline.KindInquiry {
-		again := draft.ValuesTakenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
+		again := compose.ValuesTakenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
 		c.relisted = slices.Compact(slices.Sorted(slices.Values(append(c.relisted, again...))))
 	}
 }
@@ -262,7 +261,7 @@ func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Bo
 // is out of date it returns an error, and a Check that says so.
 func OfDraft(s *compose.Composer, m *compose.Message, d *history.Draft, drafts []history.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
-	if err := cmp.Or(draft.CheckTurn(known.Case, d, drafts), draft.CheckListIsWanted(known.Case, d)); err != nil {
+	if err := cmp.Or(compose.CheckTurn(known.Case, d, drafts), compose.CheckListIsWanted(known.Case, d)); err != nil {
 		return Refused(err), err
 	}
 	if err := s.VerifyCorrection(m, d); err != nil {
@@ -272,7 +271,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *history.Draft, drafts [
 		draft: d, news: newsSince(known.Case.File, d), later: laterWords(known, d)}
 	along := compose.RetractedWith(m)
 	for _, part := range append([]*history.Draft{d}, d.Further...) {
-		if draft.RetractsListOf(d, part) {
+		if compose.RetractsListOf(d, part) {
 			// The releaser is shown only d, so the other part must retract only what goes with it.
 			e := known.Case.Find(*part.Statement.Header.Re)
 			if !slices.Contains(along, e) {
@@ -282,7 +281,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *history.Draft, drafts [
 			}
 			c.takesAlong = append(c.takesAlong, e)
 		}
-		if !draft.BelongsToCorrection(d, part) {
+		if !compose.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)
 			c.addMissing(known, &part.Statement.Header, part.Body)
 		}
@@ -368,7 +367,7 @@ func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
 func waitingReports(m *compose.Message, drafts []history.Draft) (ids []hotline.ID) {
 	for _, d := range drafts {
 		if h := &d.Statement.Header; form.IsFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
-			seq.Overlap(h.To, m.To) && !draft.IsRestatement(d.Body) {
+			seq.Overlap(h.To, m.To) && !compose.IsRestatement(d.Body) {
 			ids = append(ids, d.Statement.ID)
 		}
 	}

@@ -5,9 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/view"
@@ -21,14 +19,14 @@ func (r *Review) AddCorrectedSources(p *view.Formatter, drafts []history.Draft) 
 	if known == nil {
 		return
 	}
-	wrong := draft.ValuesTakenBack(known.Case)
+	wrong := compose.ValuesTakenBack(known.Case)
 	for _, d := range drafts {
 		if h := &d.Statement.Header; h.Kind == hotline.KindRetract && *h.Case == known.Case.ID {
 			wrong = append(wrong, prose.NamedAsWrong(d.Body)...)
 		}
 	}
 	wrong = slices.DeleteFunc(seq.Unique(wrong), func(value string) bool {
-		return slices.Equal(plan.TypedValues{value}.TakeBackFromList(r.Listed), r.Listed)
+		return slices.Equal(compose.TypedValues{value}.TakeBackFromList(r.Listed), r.Listed)
 	})
 	if len(wrong) == 0 {
 		return

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
@@ -64,7 +64,7 @@ func newsSince(f *casefile.File, d *history.Draft) (list []news) {
 	if !answersTraffic(h) {
 		return nil
 	}
-	written := draft.WrittenAt(d)
+	written := compose.WrittenAt(d)
 	for _, victim := range h.To {
 		a, n := f.Between(victim, h.From), news{draft: d.Statement.ID, victim: victim}
 		if a.Traffic != casefile.Seen {
@@ -124,7 +124,7 @@ type laterWord struct {
 // statement that the traffic has ended or was stopped. For an answer, it is a further state's
 // retraction of its own answer.
 func laterWords(known *history.Known, d *history.Draft) (list []laterWord) {
-	h, written := &d.Whole().Header, draft.WrittenAt(d)
+	h, written := &d.Whole().Header, compose.WrittenAt(d)
 	if slices.Contains(h.Requests, hotline.RequestStop) {
 		for _, to := range h.To {
 			switch w := cmp.Or(known.Case.File.Between(h.From, to).LastWords...); {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/draft"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
@@ -147,7 +147,7 @@ func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet,
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
 	writeRetracted(ctx, s, p, &st.Header)
-	for _, part := range draft.CorrectionParts(d) {
+	for _, part := range compose.CorrectionParts(d) {
 		p.Line()
 		cli.WriteWrappedText(p, p.Text("write.also-leaves"))
 		p.WriteStatement(s.Documents, part.Statement, part.Body)

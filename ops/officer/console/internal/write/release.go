@@ -3,10 +3,10 @@ package write
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/draft"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
@@ -53,7 +53,7 @@ func (r *request) layOutDraft(i *session.Session, d *history.Draft, review *offi
 	page := r.newConfirmationPage(i, &st.Header, d.Body, fields, review, frame)
 	page.Says, page.Cautions = r.releaseSummary(i, d), r.newCautions(review)
 	page.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, page.Cautions.Grave != nil)
-	for _, part := range draft.CorrectionParts(d) {
+	for _, part := range compose.CorrectionParts(d) {
 		rows := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, part.Statement, part.Body).Rows
 		page.Parts = append(page.Parts, r.NewStatementLayout(r.Book, &part.Statement.Header, part.Body, rows, i.Party()))
 	}

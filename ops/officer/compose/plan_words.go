@@ -1,4 +1,4 @@
-package plan
+package compose
 
 import (
 	"net/netip"

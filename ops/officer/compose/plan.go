@@ -1,7 +1,7 @@
-// Package plan decides what a new statement takes from the history of its case: which rows go to
+// Package compose decides what a new statement takes from the history of its case: which rows go to
 // which reader, what is hidden, and what a correction retracts. It works on typed values, and is
 // pure.
-package plan
+package compose
 
 import (
 	"net/netip"

@@ -1,6 +1,6 @@
-// Package draft knows which waiting drafts form one act, and in which order they may leave. It is
+// Package compose knows which waiting drafts form one act, and in which order they may leave. It is
 // pure.
-package draft
+package compose
 
 import (
 	"cmp"
@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/plan"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -56,7 +55,7 @@ func CheckTurn(c *history.Case, d *history.Draft, drafts []history.Draft) error 
 			!begun && len(CorrectionParts(d)) > 0 && isOlder(d, other) {
 			continue
 		}
-		if wrong := plan.TypedValues(prose.NamedAsWrong(drafts[i].Body)); slices.ContainsFunc(append([]*history.Draft{d}, d.Further...),
+		if wrong := TypedValues(prose.NamedAsWrong(drafts[i].Body)); slices.ContainsFunc(append([]*history.Draft{d}, d.Further...),
 			func(part *history.Draft) bool { return len(wrong.ListedIn(part.Statement, part.Body)) > 0 }) {
 			return fault.Say(hotline.CodeBusy, "hotline release lists the drafts that wait", "correction-waits",
 				"id", d.Statement.ID.Short(), "other", other.Statement.ID.Short())
@@ -212,7 +211,7 @@ func WarnedParties(c *history.Case, drafts []history.Draft) (list []hotline.Part
 }
 
 // ValuesTakenBack returns the values that our corrections in the cases have named as wrong.
-func ValuesTakenBack(cases ...*history.Case) (wrong plan.TypedValues) {
+func ValuesTakenBack(cases ...*history.Case) (wrong TypedValues) {
 	for _, c := range cases {
 		for _, e := range c.Ours(hotline.KindRetract) {
 			wrong = append(wrong, prose.NamedAsWrong(e.Body)...)
