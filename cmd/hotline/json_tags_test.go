@@ -23,7 +23,7 @@ func TestEveryPrintedFieldHasAJSONTag(t *testing.T) {
 	quick.Omit(t, "checks the types of all commands")
 	c := tagCheck{t: t, seen: map[printedType]bool{}}
 	const module = "example.org/hotline/"
-	for _, p := range loadTypes(t, module+"cmd/...", module+"ops/officer/view", module+"hotline") {
+	for _, p := range loadTypes(t, module+"cmd/...", module+"ops/officer/words", module+"hotline") {
 		for _, file := range p.files {
 			for node := range ast.Preorder(file) {
 				c.checkNode(p.info, node)
@@ -43,7 +43,7 @@ type tagCheck struct {
 	seen map[printedType]bool
 }
 
-// printedType is a type with its printer: view.JSONValue gives an embedded struct a key, and
+// printedType is a type with its printer: words.JSONValue gives an embedded struct a key, and
 // encoding/json lifts its fields.
 type printedType struct {
 	name          string

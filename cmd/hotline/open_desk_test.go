@@ -31,7 +31,7 @@ import (
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/network"
 )
@@ -267,7 +267,7 @@ func (d *openDesk) pair() {
 type listedItem struct {
 	kind, section string
 	TLP           hotline.TLP
-	Task          *view.Task
+	Task          *words.Task
 }
 
 // list returns what is open now, as the list will have it after some time.

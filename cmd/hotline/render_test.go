@@ -201,7 +201,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
 	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go",
-		"../../ops/officer/prose/vote.go", "../../ops/officer/business/vote.go",
+		"../../ops/officer/prose/vote.go", "../../ops/officer/words/business_vote.go",
 		"../../ops/officer/prose/attendance.go", "../../ops/officer/history/flood.go"}
 	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
@@ -236,7 +236,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	}
 	for _, k := range english.Keys() {
 		group, name, _ := strings.Cut(string(k), ".")
-		name = strings.TrimPrefix(name, "step-") // view.Step.Do holds the rest of the name
+		name = strings.TrimPrefix(name, "step-") // words.Step.Do holds the rest of the name
 		if strings.HasPrefix(name, "path-cause-") {
 			continue // The node's reply holds the rest of the name.
 		}

@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/network"
@@ -151,7 +151,7 @@ func (g *heldGroup) takeSigned() (list []signedContent, err error) {
 		}
 
 		encoded := append(hotline.MustMarshal(h), hotline.MustMarshal(body)...)
-		readable, err := json.MarshalIndent([]any{view.JSONValue(h), view.BodyJSONValue(body)}, "", "")
+		readable, err := json.MarshalIndent([]any{words.JSONValue(h), words.BodyJSONValue(body)}, "", "")
 		if err != nil {
 			return nil, err
 		}

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/node/page"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
 )
@@ -43,7 +43,7 @@ func renderings(t *testing.T, s *cli.Session, a *hotlinetest.Party, status hotli
 		},
 		"drafts": func(p *terminal.Sheet) { p.Line(p.DraftLine(&h, st.ID, 0, "XA-R1")) },
 		"submitted": func(p *terminal.Sheet) {
-			p.WriteSent(&view.Sent{Statement: st, Place: &desk.SubmitView{ID: st.ID, Index: 7, Time: hotlinetest.Epoch}})
+			p.WriteSent(&words.Sent{Statement: st, Place: &desk.SubmitView{ID: st.ID, Index: 7, Time: hotlinetest.Epoch}})
 		},
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Detection describes an attack that the party has noticed. It needs a Key, and Text or
@@ -44,7 +44,7 @@ func (c *Client) Detect(ctx context.Context, d Detection) (id hotline.CaseID, op
 	return *sent.Statement.InCase(), !sent.Place.Existing, nil
 }
 
-func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent, error) {
+func (c *Client) submitDetection(ctx context.Context, d *Detection) (*words.Sent, error) {
 	text, err := strict.Text([]byte(d.Text)) // ticket systems end lines with CR LF
 	if err != nil {
 		return nil, fault.Wrong(schema.Text, "%v", err)

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Act is what an officer signs at one time, and the only way to sign a statement. What is signed is
@@ -59,16 +59,16 @@ type Part struct {
 	Unsigned *Unsigned
 	Draft    *history.Draft
 
-	Skipped bool       // set it to leave a draft waiting
-	Sent    *view.Sent // nil until our group has it
-	Err     error      // why the last attempt has not sent it
+	Skipped bool        // set it to leave a draft waiting
+	Sent    *words.Sent // nil until our group has it
+	Err     error       // why the last attempt has not sent it
 
 	signed [][]byte
 }
 
 // steps is what differs between the kinds of act.
 type steps interface {
-	review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error)
+	review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error)
 	// sign signs and sends the parts that are not sent yet. r is the act's newest review.
 	sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error
 	expires(tried bool) bool
@@ -104,7 +104,7 @@ func CheckActAge(made, now time.Time) error {
 	if timing.Between(made, now) <= ActLifetime {
 		return nil
 	}
-	return fault.WithCause(fault.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(ActLifetime)), ErrOutdated)
+	return fault.WithCause(fault.Say(hotline.CodeStale, "", "sheet-old", "span", words.FormatDuration(ActLifetime)), ErrOutdated)
 }
 
 func (s *Session) newAct(kind steps, parts ...*Part) *Act {
@@ -112,7 +112,7 @@ func (s *Session) newAct(kind steps, parts ...*Part) *Act {
 }
 
 // Review returns what the signer must see, as things are now, in the language of p.
-func (a *Act) Review(ctx context.Context, p *view.Formatter) (*SigningReview, error) {
+func (a *Act) Review(ctx context.Context, p *words.Formatter) (*SigningReview, error) {
 	a.reviewing.Lock()
 	defer a.reviewing.Unlock()
 	r, err := a.steps.review(ctx, a, p)
@@ -138,7 +138,7 @@ func (a *Act) Sign(ctx context.Context, given Consent) error {
 	r := a.review.Load()
 	if r == nil {
 		var err error
-		if r, err = a.Review(ctx, &view.Formatter{Book: codebook.Open(codebook.English)}); err != nil {
+		if r, err = a.Review(ctx, &words.Formatter{Book: codebook.Open(codebook.English)}); err != nil {
 			return err
 		}
 	}
@@ -178,8 +178,8 @@ func (a *Act) checkForNews(ctx context.Context, shown *SigningReview) error {
 
 // Sent returns the statements that our group has taken, in the order of the parts. It returns nil
 // if there are none, and otherwise the first with the others in its field Further.
-func (a *Act) Sent() *view.Sent {
-	var all *view.Sent
+func (a *Act) Sent() *words.Sent {
+	var all *words.Sent
 	for _, part := range a.Parts {
 		if part.Sent == nil {
 			continue

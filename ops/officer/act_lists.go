@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -57,7 +57,7 @@ type ownList struct {
 	bodies []hotline.Body
 }
 
-func (x ownList) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+func (x ownList) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
 	r, err := x.newStatements.review(ctx, a, p)
 	if err != nil {
 		return nil, err
@@ -88,7 +88,7 @@ func splitNetworkList(list []netip.Prefix) (parts []hotline.NetworkText, id hotl
 }
 
 // SendContacts is [Signer.Deliver] for [Session.PrepareContacts].
-func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*view.Sent, error) {
+func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint, to []hotline.Party) (*words.Sent, error) {
 	a, err := s.session.PrepareContacts(ctx, points, to)
 	if err != nil {
 		return nil, err
@@ -97,7 +97,7 @@ func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint
 }
 
 // SendNetworks is [Signer.Deliver] for [Session.PrepareNetworks].
-func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (*view.Sent, error) {
+func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hotline.Party) (*words.Sent, error) {
 	a, err := s.session.PrepareNetworks(ctx, list, to)
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix, to []hot
 
 // ResendContactsAndNetworks sends our newest lists of contacts and networks again, to the given
 // parties. It reads the lists from the log, so it works on any liaison's machine.
-func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Party) (*view.Sent, error) {
+func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Party) (*words.Sent, error) {
 	if !s.Self.Has(hotline.Liaison, hotline.Authority) {
 		// Only these roles may both read and sign lists of contacts and of networks.
 		return nil, fault.Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")

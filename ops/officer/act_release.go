@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // PrepareRelease returns the act of adding this officer's signature to drafts, and sending them.
@@ -36,7 +36,7 @@ type release struct{}
 func (release) expires(tried bool) bool { return !tried }
 
 // review begins at the end, so that the review of a request has the rows of its list.
-func (release) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+func (release) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
 	c := a.session.Composer()
 	each := make([]*SigningReview, len(a.Parts))
 	listed := map[hotline.ID][]hotline.TrafficRow{}
@@ -176,7 +176,7 @@ func (s *Signer) countersign(ctx context.Context, d *history.Draft, given Consen
 
 // ReviewDraft reviews a draft, with its further parts, for the officer who releases it. If the
 // release would be refused, a caution says why.
-func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *history.Draft) *SigningReview {
+func (s *Composer) ReviewDraft(ctx context.Context, p *words.Formatter, d *history.Draft) *SigningReview {
 	m := messageOfDraft(d)
 	part := review.Part{Message: m, Header: d.Whole().Header}
 	for _, x := range append([]*history.Draft{d}, d.Further...) {

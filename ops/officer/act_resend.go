@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // resendMargin is the least time that a releaser has before a ledger refuses a statement as too
@@ -79,7 +79,7 @@ func (s *Signer) DismissLost(id string) (dismissed hotline.ID, _ error) {
 func (s *Session) checkKept(ctx context.Context, n needs.Needs) {
 	lost, _ := s.Log().Lost(ctx) // the status says what could not be checked
 	if len(lost) > 0 && !n.Attention {
-		s.reportNonFatalError(fmt.Errorf("%s; hotline status says more", view.LostFinding(lost).Text))
+		s.reportNonFatalError(fmt.Errorf("%s; hotline status says more", words.LostFinding(lost).Text))
 	}
 }
 
@@ -360,7 +360,7 @@ func (x *resend) findReleaser(h *hotline.Header, name string) (*hotline.Officer,
 	return x.log.Directory().OfficerByName(name), nil
 }
 
-func (x *resend) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+func (x *resend) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
 	var parts []review.Part
 	for _, part := range a.Parts {
 		if u := part.Unsigned; u.Body != nil {

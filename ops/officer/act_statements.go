@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Prepare returns the act of signing a form. subjectID and the answers are as in [Composer.Fill].
@@ -99,7 +99,7 @@ func (s *Session) PrepareList(ctx context.Context, sample *hotline.Statement, ro
 
 // Deliver signs and sends a message that a program has made, and that no person reviews. So every
 // doubt stops it.
-func (s *Signer) Deliver(ctx context.Context, m *compose.Message) (*view.Sent, error) {
+func (s *Signer) Deliver(ctx context.Context, m *compose.Message) (*words.Sent, error) {
 	a, err := s.session.PrepareMessages(ctx, m)
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *Signer) Deliver(ctx context.Context, m *compose.Message) (*view.Sent, e
 	return a.signUnseen(ctx)
 }
 
-func (a *Act) signUnseen(ctx context.Context) (*view.Sent, error) {
+func (a *Act) signUnseen(ctx context.Context) (*words.Sent, error) {
 	if err := a.Sign(ctx, Consent{}); err != nil {
 		return nil, err
 	}
@@ -121,7 +121,7 @@ type newStatements struct {
 
 func (newStatements) expires(tried bool) bool { return !tried }
 
-func (newStatements) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+func (newStatements) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
 	c := a.session.Composer()
 	var each []*SigningReview
 	for _, part := range a.Parts {
@@ -173,7 +173,7 @@ func (p *Part) sign(by *Signer, given Consent) (err error) {
 	return nil
 }
 
-func (x newStatements) send(ctx context.Context, by *Signer, p *Part) (*view.Sent, error) {
+func (x newStatements) send(ctx context.Context, by *Signer, p *Part) (*words.Sent, error) {
 	if x.once {
 		return by.sendOnce(ctx, p.signed[0])
 	}
@@ -185,7 +185,7 @@ func (x newStatements) send(ctx context.Context, by *Signer, p *Part) (*view.Sen
 }
 
 // reviewMessage reviews a message for its author.
-func (s *Composer) reviewMessage(ctx context.Context, p *view.Formatter, m *compose.Message) (*SigningReview, error) {
+func (s *Composer) reviewMessage(ctx context.Context, p *words.Formatter, m *compose.Message) (*SigningReview, error) {
 	found, err := s.check(ctx, m)
 	if err != nil {
 		return nil, err
@@ -198,7 +198,7 @@ func (s *Composer) reviewMessage(ctx context.Context, p *view.Formatter, m *comp
 	return reviewParts(ctx, &s.query, p, review.Part{Message: m, Header: h, Check: found}), nil
 }
 
-func reviewParts(ctx context.Context, g *query.Gatherer, p *view.Formatter, parts ...review.Part) *SigningReview {
+func reviewParts(ctx context.Context, g *query.Gatherer, p *words.Formatter, parts ...review.Part) *SigningReview {
 	for i := range parts {
 		x := &parts[i]
 		x.Around = g.Circumstances(ctx, compose.KnownOf(x.Message), &x.Header)

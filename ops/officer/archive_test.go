@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -131,7 +131,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	ctx := t.Context()
 	liaison := openHome(t, homes[1])
-	for _, want := range []string{view.EnvelopeTaken, view.EnvelopeKnown} {
+	for _, want := range []string{words.EnvelopeTaken, words.EnvelopeKnown} {
 		if list, files, err := liaison.Courier().ReadEnvelopes(ctx, []string{stick}, stick); err != nil ||
 			len(list) != 1 || list[0].Result != want || len(files) > 0 {
 			t.Fatalf("%+v, %v, %v", list, files, err)
@@ -153,7 +153,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	liaison.Now = then
 	v, st, body, err := liaison.Reader().Read(ctx, alert.Statement.ID.String())
-	if err != nil || history.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != view.Verified {
+	if err != nil || history.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != words.Verified {
 		t.Fatalf("%+v, %v", body, err)
 	}
 	m, err := liaison.Composer().Acknowledge(v, st, &hotline.Note{})

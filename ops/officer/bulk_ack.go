@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -272,7 +272,7 @@ func (bulkSteps) expires(bool) bool { return false }
 
 // review reviews one acknowledgement for all that are alike. Without a note, their cautions depend
 // only on the sender and the urgency, and must never keep an officer from acknowledging.
-func (b bulkSteps) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+func (b bulkSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
 	type alike struct {
 		from    hotline.Party
 		urgency hotline.Urgency
@@ -356,17 +356,17 @@ func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Con
 
 // DescribeBulkAck returns, in the language of p, the texts that an officer reads before
 // acknowledging all statements of a review at once.
-func (s *Session) DescribeBulkAck(p view.Formatter, r *BulkAck) *view.ReviewText {
+func (s *Session) DescribeBulkAck(p words.Formatter, r *BulkAck) *words.ReviewText {
 	p.Compact = false
 	count, from := strconv.Itoa(r.statementCount()), p.List(hotline.Strings(r.senders))
-	text := &view.ReviewText{
+	text := &words.ReviewText{
 		Title: p.Say("review-title", "party", from, "count", count, "contents", strconv.Itoa(len(r.contents))),
 		Signs: p.Say("review-sign", "officer", s.Self.Name, "party", from, "count", count),
 	}
-	var before []view.Row
+	var before []words.Row
 	for _, c := range r.contents {
 		rows := p.Fields().AddRetraction(c.item.Retracted).AddStatement(s.Documents, &c.statement, c.body).Rows
-		x := view.ContentText{First: *c.acks[0].message.Re, Header: &c.statement.Header, Fields: rows,
+		x := words.ContentText{First: *c.acks[0].message.Re, Header: &c.statement.Header, Fields: rows,
 			Count: p.Say("review-content", "count", strconv.Itoa(len(c.acks)), "id", c.acks[0].message.Re.Short(),
 				"first", p.Clock(c.item.Time), "last", p.Clock(c.last))}
 		if r.ofCase && len(c.acks) == 1 {
@@ -388,8 +388,8 @@ func (s *Session) DescribeBulkAck(p view.Formatter, r *BulkAck) *view.ReviewText
 
 // changedRows returns the rows whose values changed. It returns nil unless both lists have the same
 // fields, because a missing field would go unnoticed.
-func changedRows(before, rows []view.Row) (changed []view.Row) {
-	if !slices.EqualFunc(before, rows, func(a, b view.Row) bool { return a.Name == b.Name }) {
+func changedRows(before, rows []words.Row) (changed []words.Row) {
+	if !slices.EqualFunc(before, rows, func(a, b words.Row) bool { return a.Name == b.Name }) {
 		return nil
 	}
 	for i, row := range rows {

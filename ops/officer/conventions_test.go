@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -60,7 +60,7 @@ func (w *parties) onlyListOf(p hotline.Party) *Session {
 func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 	const ofXB, ofXC = "TCP 198.51.100.23:50731 -> 203.0.113.88:22", "TCP 198.51.100.23:50731 -> 192.0.2.88:22"
 	w, d, nuclear := twoConventions(t)
-	p := &view.Formatter{Book: codebook.Open(codebook.English)}
+	p := &words.Formatter{Book: codebook.Open(codebook.English)}
 	answers := func(rows ...string) form.Answers {
 		return form.Answers{"observation": rows, "precedence": {"FLASH"}, "answer": {"yes", "yes", "yes", "yes"},
 			"releaser": {d.keys.Name("R1")}, "incident": {"scanner"}, "state": {"ongoing"}}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: the count shows each position that a party signed, and who logged it first, even if the
@@ -58,7 +58,7 @@ func TestCountShowsEachSignedPosition(t *testing.T) {
 // resultOf returns the rows of a result as "name: value" lines.
 func resultOf(n *hotline.Count) string {
 	var lines []string
-	p := &view.Formatter{Book: codebook.Open(codebook.English)}
+	p := &words.Formatter{Book: codebook.Open(codebook.English)}
 	for _, row := range p.Fields().AddVoteResult(n, n.Closes).Rows {
 		lines = append(lines, row.Name+": "+row.Value+"\n")
 	}

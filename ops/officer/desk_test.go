@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // deskLog is a shortLog that answers in pages, as a node does, with an operator of XA at its desk.
@@ -417,7 +417,7 @@ func reviewOfHeader(t *testing.T, s *Session, h *hotline.Header) *SigningReview 
 		}
 		compose.SetCase(m, c)
 	}
-	return reviewParts(t.Context(), &query.Gatherer{Log: s.Log()}, &view.Formatter{Book: english},
+	return reviewParts(t.Context(), &query.Gatherer{Log: s.Log()}, &words.Formatter{Book: english},
 		review.Part{Message: m, Header: *h})
 }
 

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: an officer hears of an earlier report of the same event before a second one leaves, and
@@ -26,7 +26,7 @@ func TestSecondReportNamesTheFirst(t *testing.T) {
 	}
 	told := func(what string, s *Session, m *compose.Message, want bool) {
 		t.Helper()
-		r, err := s.Composer().reviewMessage(ctx, &view.Formatter{Book: english}, m)
+		r, err := s.Composer().reviewMessage(ctx, &words.Formatter{Book: english}, m)
 		if err != nil {
 			t.Fatal(err)
 		}

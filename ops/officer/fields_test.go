@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: every small number in a body is a code with words, and a code appears wherever codes do.
@@ -84,7 +84,7 @@ func checkCodedField(t *testing.T, f *form.Form, name string, inFacts bool) {
 	if err := body.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	object, values := view.BodyJSONValue(body).(map[string]any), schema.Values(body)
+	object, values := words.BodyJSONValue(body).(map[string]any), schema.Values(body)
 	if inFacts {
 		object = object["facts"].(map[string]any)
 		values = schema.Values(reflect.Indirect(form.FactsField(body)).Addr().Interface())
@@ -98,7 +98,7 @@ func checkCodedField(t *testing.T, f *form.Form, name string, inFacts bool) {
 	if got := strings.Trim(fmt.Sprint(object[name]), "[]"); got != want {
 		t.Errorf("JSON has %s, want %s", got, want)
 	}
-	text, _ := json.Marshal(view.BodyJSONValue(body))
+	text, _ := json.Marshal(words.BodyJSONValue(body))
 	if again, err := form.BodyFromAnswers(f, form.Answers{"body": {string(text)}}, nil); err != nil || !reflect.DeepEqual(again, body) {
 		t.Errorf("--body reads %s as %+v: %v", text, again, err)
 	}
@@ -139,7 +139,7 @@ func TestPlainNamesWhatIsCoded(t *testing.T) {
 	party := hotlinetest.NewParty("XA", "plain")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), party, hotlinetest.NewParty("XB", "plain"))
 	st := party.Detection(hotlinetest.Epoch + 1)
-	got := view.JSONValue(st.Header).(map[string]any)
+	got := words.JSONValue(st.Header).(map[string]any)
 	for name, want := range map[string]any{"kind": "detection", "status": "ACTUAL", "precedence": "IMMEDIATE",
 		"tlp": "TLP:AMBER", "from": "XA",
 		"issued": hotlinetest.Epoch + 1, "convention": party.Convention.ID.String()} {
@@ -151,12 +151,12 @@ func TestPlainNamesWhatIsCoded(t *testing.T) {
 	if !ok || len(authors) != 1 || authors[0] != party.Officer("O1").Public().ID().String() {
 		t.Errorf("authors: %v", got["authors"])
 	}
-	if b := view.JSONValue([]byte{1, 0xab}); b != "01ab" {
+	if b := words.JSONValue([]byte{1, 0xab}); b != "01ab" {
 		t.Errorf("bytes: %v", b)
 	}
 	facts := hotlinetest.Facts()
 	facts.Sectors = []uint16{1, 5}
-	body := view.BodyJSONValue(&hotline.Alert{Facts: facts}).(map[string]any)["facts"].(map[string]any)
+	body := words.BodyJSONValue(&hotline.Alert{Facts: facts}).(map[string]any)["facts"].(map[string]any)
 	if body["category"] != "critical-infrastructure" || strings.Join(body["sectors"].([]string), " ") != "health energy" {
 		t.Errorf("facts: %v", body)
 	}

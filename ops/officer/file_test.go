@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -52,7 +52,7 @@ func TestCourierCarriesTheFile(t *testing.T) {
 		t.Fatalf("%+v is saved without the courier", f)
 	}
 	list, _, err := liaison.Courier().ReadEnvelopes(ctx, []string{sent.Files[0].Sealed}, dir)
-	if err != nil || len(list) != 1 || list[0].Result != view.EnvelopeFile {
+	if err != nil || len(list) != 1 || list[0].Result != words.EnvelopeFile {
 		t.Fatalf("%+v, %v", list, err)
 	}
 	f, err := liaison.Courier().SaveFile(ctx, id, dir)

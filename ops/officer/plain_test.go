@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: JSON names the codes that a statement lacks, and no code that the statement has.
@@ -22,7 +22,7 @@ func TestAbsentCodesAreNamed(t *testing.T) {
 		{hotline.Header{Kind: hotline.KindAssessment, Precedence: hotline.Flash, Status: hotline.Actual, Verdict: hotline.Notifiable},
 			[]string{"tlp", "disposition"}},
 	} {
-		if got := view.JSONValue(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
+		if got := words.JSONValue(c.header).(map[string]any)["absent"]; !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%v lacks %v, want %v", c.header.Kind, got, c.want)
 		}
 	}

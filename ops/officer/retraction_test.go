@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: an accepted retraction by the author marks a statement, in any order of arrival. No
@@ -71,7 +71,7 @@ func TestRetractionOvertakesTheOpeningOfItsCase(t *testing.T) {
 	if len(c.Entries) != 2 || !c.Entries[1].Retracted {
 		t.Error("the notice does not show as retracted")
 	}
-	if c.State != view.CaseRetracted || c.Subject != notice.ID {
+	if c.State != words.CaseRetracted || c.Subject != notice.ID {
 		t.Errorf("the case is %s and about %s, want it retracted and about %s", c.State, c.Subject.Short(), notice.ID.Short())
 	}
 	if list, err := l.Reader().StatementsInCase(t.Context(), c.Latest); err != nil || len(list) != 2 {

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/search"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -47,7 +47,7 @@ type Query struct{ terms search.Query }
 func (s *Session) ParseQuery(b *codebook.Book, text string) (Query, error) {
 	names := map[hotline.Party]string{}
 	for _, p := range s.Documents.Parties() {
-		names[p] = (&view.Formatter{Book: b}).PartyName(p)
+		names[p] = (&words.Formatter{Book: b}).PartyName(p)
 	}
 	terms := search.Parse(text, b, names)
 	if len(terms) == 0 || len(terms) > search.MaxTerms {
@@ -59,7 +59,7 @@ func (s *Session) ParseQuery(b *codebook.Book, text string) (Query, error) {
 // Find indexes the statements logged since the last call, and returns at most limit matches after
 // the first skip. The result covers the whole log only after IndexOlderStatements has reported that
 // it is done.
-func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit int) (*view.Found, error) {
+func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit int) (*words.Found, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if err := x.updateIndex(ctx, s); err != nil {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // searchLog is a deskLog that sends bodies, two to a page. Without a key it refuses as it would an
@@ -63,7 +63,7 @@ func TestSearchCacheFollowsTheGroup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	find := func(when string, x *Searcher, total int) *view.Found {
+	find := func(when string, x *Searcher, total int) *words.Found {
 		t.Helper()
 		found, err := x.Find(t.Context(), l.Session, query, 0, 10)
 		for err == nil && !found.Complete {

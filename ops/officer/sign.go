@@ -12,9 +12,8 @@ import (
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
-
 
 // Signer has the officer's key. Callers use it for what needs no review: to write internal notes,
 // withdraw drafts, and send again what is signed already. New statements are signed by an [Act].
@@ -85,7 +84,7 @@ type NewNote struct {
 // afterwards, or nil if the node could not tell. The check before signing does not apply: the note
 // is sealed to our party alone, and is no statement. If a colleague was faster to call the
 // director, or to end the call, the text is kept as a plain note.
-func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
+func (s *Signer) Note(ctx context.Context, n NewNote) (*words.Notebook, error) {
 	if !s.Directory().KeepsLog() {
 		return nil, fault.Say(hotline.CodeDenied, "", "notes-no-nodes")
 	}

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -338,7 +338,7 @@ func (u *Unsigned) Whole() *hotline.Statement {
 
 // AddRows adds the statement to the rows of a review. One that was split by victim is shown once for
 // each.
-func (u *Unsigned) AddRows(f *view.Fields, docs *ceremony.Documents) *view.Fields {
+func (u *Unsigned) AddRows(f *words.Fields, docs *ceremony.Documents) *words.Fields {
 	if u.message == nil || !compose.IsSplitByVictim(u.message) {
 		f.AddStatement(docs, u.Whole(), u.Body)
 	} else {

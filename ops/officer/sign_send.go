@@ -22,12 +22,12 @@ import (
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Send submits a fully signed statement, or leaves a draft for the next author. adoptedHitKey,
 // unless "", is the key of the sensor hit that the statement is about, which then leaves triage.
-func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*view.Sent, error) {
+func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*words.Sent, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return nil, err
@@ -46,9 +46,9 @@ func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*v
 	}
 	if !st.Complete() {
 		_, err := s.savePendingAndSubmit(ctx, st, "")
-		return &view.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
+		return &words.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
 	}
-	sent := &view.Sent{Statement: st}
+	sent := &words.Sent{Statement: st}
 	for _, to := range st.Header.To {
 		if !s.Offline() && courier.HasNoNodes(&s.Profile, to) {
 			sent.ToCarry = append(sent.ToCarry, to)
@@ -227,7 +227,7 @@ func (s *Signer) WithdrawDraft(ctx context.Context, draftID string) (withdrawn h
 
 // sendAll sends signed statements in order. It is idempotent: after an error, call it again or use
 // ResubmitPending.
-func (s *Signer) sendAll(ctx context.Context, signed [][]byte, adoptedHitKey string) (first *view.Sent, err error) {
+func (s *Signer) sendAll(ctx context.Context, signed [][]byte, adoptedHitKey string) (first *words.Sent, err error) {
 	if len(signed) > 1 {
 		if err := s.saveAsPendingFiles(signed); err != nil {
 			return nil, err
@@ -282,7 +282,7 @@ func (s *Signer) explainPartialSend(signed [][]byte, i int, cause error) error {
 }
 
 // sendOnce submits a signed detection, unless the log has one with the same ticket and status.
-func (s *Signer) sendOnce(ctx context.Context, raw []byte) (*view.Sent, error) {
+func (s *Signer) sendOnce(ctx context.Context, raw []byte) (*words.Sent, error) {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return nil, err
@@ -301,7 +301,7 @@ func (s *Signer) sendOnce(ctx context.Context, raw []byte) (*view.Sent, error) {
 			return nil, err
 		}
 	}
-	return &view.Sent{Statement: st, Place: place}, nil
+	return &words.Sent{Statement: st, Place: place}, nil
 }
 
 // ResubmitPendingWarnings submits again the detections, assessments and alerts whose outcome is

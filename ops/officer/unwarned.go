@@ -9,7 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // UnwarnedNotice says what happens at the deadline of one assessment.
@@ -17,12 +17,12 @@ type UnwarnedNotice struct {
 	Text string
 	// Leaves is what the group then sends by itself. It is empty if nothing is sent, or if this
 	// officer cannot read the assessment.
-	Leaves []view.Row
+	Leaves []words.Row
 }
 
 // UnwarnedNotices returns a notice for each assessment in c whose parties have neither a warning nor a
 // draft.
-func UnwarnedNotices(ctx context.Context, r *cases.Reader, f *view.Formatter, c *view.Case) (list []UnwarnedNotice) {
+func UnwarnedNotices(ctx context.Context, r *cases.Reader, f *words.Formatter, c *words.Case) (list []UnwarnedNotice) {
 	var told []hotline.ID
 	for _, duty := range c.Unwarned {
 		if slices.Contains(told, duty.Subject) {

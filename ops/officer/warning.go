@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Warning is the plan for going from a hit, an inquiry or the officer's own observation to an
@@ -278,7 +278,7 @@ func (warningSteps) expires(bool) bool { return true }
 
 // review reviews all statements together. [Warning.EffectsOfSigning] tells of their readers in the
 // order of time.
-func (w warningSteps) review(ctx context.Context, a *Act, p *view.Formatter) (*SigningReview, error) {
+func (w warningSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
 	var parts []review.Part
 	for _, x := range a.Parts {
 		u := x.Unsigned

@@ -16,24 +16,24 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // EffectsOfSigning returns what happens when the officer signs a warning, in the order of time:
 // each signature, who reads what, and what follows without a person.
-func (w *Warning) EffectsOfSigning(p *view.Formatter) (list []string) {
+func (w *Warning) EffectsOfSigning(p *words.Formatter) (list []string) {
 	list, _ = w.describeEffectsOfSigning(p)
 	return list
 }
 
 // DescribeWhoIsWarned returns those sentences of EffectsOfSigning that say who is warned, and by
 // whom.
-func (w *Warning) DescribeWhoIsWarned(p *view.Formatter) []string {
+func (w *Warning) DescribeWhoIsWarned(p *words.Formatter) []string {
 	_, outcome := w.describeEffectsOfSigning(p)
 	return outcome
 }
 
-func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, sentencesOnWhoIsWarned []string) {
+func (w *Warning) describeEffectsOfSigning(p *words.Formatter) (sentences, sentencesOnWhoIsWarned []string) {
 	say := func(text codebook.Key, args ...string) { sentences = append(sentences, p.Text(text, args...)) }
 	if len(w.Steps) == 0 {
 		return nil, nil
@@ -75,7 +75,7 @@ func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, senten
 
 // DescribeAutomaticDelivery returns the sentence of EffectsOfSigning that says how the assessment
 // can reach other parties without a further signature, or "".
-func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
+func (w *Warning) DescribeAutomaticDelivery(p *words.Formatter) string {
 	var parties []hotline.Party
 	for _, step := range w.Steps {
 		parties = append(parties, step.Statement.Header.Notify...)
@@ -93,7 +93,7 @@ func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
 }
 
 // joinPartyNames lists parties by name. A review leaves none of them out.
-func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
+func joinPartyNames(p *words.Formatter, parties []hotline.Party) string {
 	return p.List(seq.Map(history.SortedParties(parties), p.PartyName))
 }
 
@@ -101,22 +101,22 @@ func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
 type WarningText struct {
 	Header *hotline.Header
 	Title  string
-	Rows   []view.Row
+	Rows   []words.Row
 }
 
 // TextsToReview returns the steps in the language of p, without ids and without saying anything
 // twice: an assessment leaves out what the alert to the same parties repeats.
-func (w *Warning) TextsToReview(p *view.Formatter) (list []WarningText) {
+func (w *Warning) TextsToReview(p *words.Formatter) (list []WarningText) {
 	docs := w.profile.Documents
-	rowsOf := func(x guide.WarningStep) []view.Row {
-		return slices.DeleteFunc(p.Fields().AddStatement(docs, x.Statement, x.Body).Rows, func(r view.Row) bool {
+	rowsOf := func(x guide.WarningStep) []words.Row {
+		return slices.DeleteFunc(p.Fields().AddStatement(docs, x.Statement, x.Body).Rows, func(r words.Row) bool {
 			return slices.Contains([]string{"codes", "from", "to", "notify", "signed-by", "waits-for", "case", "re",
 				"assessed", "issued"}, r.Label) || r.Label == "detected" && x.Statement.Header.Case != nil
 		})
 	}
 	// shown holds the rows listed for the previous assessment of this warning. All its assessments
 	// share the officer's answers, so these rows need not be repeated.
-	var shown []view.Row
+	var shown []words.Row
 	for _, step := range w.Steps {
 		h := &step.Statement.Header
 		parties := joinPartyNames(p, slices.Concat(h.To, h.Notify))
@@ -138,8 +138,8 @@ func (w *Warning) TextsToReview(p *view.Formatter) (list []WarningText) {
 					repeated = slices.Concat(repeated, rowsOf(x))
 				}
 			}
-			text.Rows = slices.DeleteFunc(text.Rows, func(r view.Row) bool {
-				return slices.ContainsFunc(repeated, func(x view.Row) bool {
+			text.Rows = slices.DeleteFunc(text.Rows, func(r words.Row) bool {
+				return slices.ContainsFunc(repeated, func(x words.Row) bool {
 					return x.Value == r.Value && (x.Label == r.Label || r.Label == "note")
 				})
 			})
@@ -159,7 +159,7 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 		return nil
 	}
 	for _, v := range w.Victims.Proposed {
-		list = append(list, b.Text("write.warn-listed", "party", (&view.Formatter{Book: b}).PartyName(v.Party),
+		list = append(list, b.Text("write.warn-listed", "party", (&words.Formatter{Book: b}).PartyName(v.Party),
 			"list", joinTargetAddresses(v.Traffic.Rows)))
 	}
 	claimed := map[string][]hotline.TrafficRow{}
@@ -173,7 +173,7 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 		claimed[parties] = append(claimed[parties], x.Row)
 	}
 	for _, c := range w.from.Owners.ClaimsElsewhere(elsewhere...) {
-		list = append(list, c.Describe(b, (&view.Formatter{Book: b}).PartyName(c.Party), strings.Join(c.Addresses, ", ")))
+		list = append(list, c.Describe(b, (&words.Formatter{Book: b}).PartyName(c.Party), strings.Join(c.Addresses, ", ")))
 	}
 	for _, parties := range slices.Sorted(maps.Keys(claimed)) {
 		text := codebook.Key("write.warn-contested")

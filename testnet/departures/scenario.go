@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/network"
 )
 
@@ -210,7 +210,7 @@ func (d *scenario) playOfflineParty(ctx context.Context) error {
 		return err
 	}
 	list, _, err := xa.Courier().ReadEnvelopes(ctx, []string{sent.Files[0].File}, stick)
-	if err != nil || len(list) != 1 || list[0].Result != view.EnvelopeTaken {
+	if err != nil || len(list) != 1 || list[0].Result != words.EnvelopeTaken {
 		return errors.Join(err, fmt.Errorf("the acknowledgement of XD has the result %+v", list))
 	}
 	_, err = xd.Signer().Deliver(ctx, &compose.Message{Kind: hotline.KindText, Status: hotline.Actual,

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/world"
 )
 
@@ -145,12 +145,12 @@ func (n *night) peerOf(not ...*world.Party) *world.Party {
 }
 
 // noteSent notes the result of a submission.
-func (d *atDesk) noteSent(sent *view.Sent, err error) error {
+func (d *atDesk) noteSent(sent *words.Sent, err error) error {
 	if err != nil {
 		return err
 	}
 	n := d.n
-	for _, part := range append([]*view.Sent{sent}, sent.Further...) {
+	for _, part := range append([]*words.Sent{sent}, sent.Further...) {
 		st := part.Statement
 		n.chosenLabels[st.ID] = n.chosenLabels[st.ID] || d.choseLabel
 		what := fmt.Sprint(describe(st), " ", st.Label(), " ", n.contentOf(st).marks)
@@ -281,7 +281,7 @@ func (n *night) flood(p *world.Party) {
 }
 
 // look returns what hotline status and the screen Now show to the officer.
-func (d *atDesk) look() (*desk.StatusView, *view.Agenda, error) {
+func (d *atDesk) look() (*desk.StatusView, *words.Agenda, error) {
 	status, err := d.Reader().StatusWithAllDuties(d.ctx)
 	if err != nil {
 		return nil, nil, err
@@ -323,7 +323,7 @@ func (n *night) doOneTask(p *world.Party) {
 			if err != nil {
 				return err
 			}
-			tasks := slices.DeleteFunc(slices.Concat(a.Alarms, a.Tasks), func(t view.Task) bool { return t.Action == 0 })
+			tasks := slices.DeleteFunc(slices.Concat(a.Alarms, a.Tasks), func(t words.Task) bool { return t.Action == 0 })
 			if len(tasks) == 0 {
 				return errNothingToDo
 			}
@@ -332,17 +332,17 @@ func (n *night) doOneTask(p *world.Party) {
 	}
 }
 
-func (d *atDesk) doTask(t view.Task) error {
+func (d *atDesk) doTask(t words.Task) error {
 	switch t.Action {
-	case view.Acknowledge:
+	case words.Acknowledge:
 		return d.acknowledge(t.Subject, new(hotline.Note))
-	case view.AcknowledgeAll:
+	case words.AcknowledgeAll:
 		return d.acknowledgeAll(t.Peer)
-	case view.Release:
+	case words.Release:
 		return d.release(t.Subject)
-	case view.Telephone:
+	case words.Telephone:
 		return d.take(t.Peer)
-	case view.FillForm:
+	case words.FillForm:
 		return d.sendForm(form.Of(t.Form), t.Subject.String(), nil)
 	}
 	return errNothingToDo

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: an attached text log gives no party's victim to another, unless both of its officers
@@ -35,7 +35,7 @@ func TestAttachedLogIsSearchedForVictims(t *testing.T) {
 			return act
 		}
 		says := func(act *officer.Act, code officer.CautionCode) bool {
-			r, err := act.Review(ctx, &view.Formatter{Book: codebook.Open(codebook.English)})
+			r, err := act.Review(ctx, &words.Formatter{Book: codebook.Open(codebook.English)})
 			s.Must(err)
 			return slices.ContainsFunc(r.Cautions, func(c officer.Caution) bool { return c.Code == code })
 		}

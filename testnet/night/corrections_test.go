@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/world"
 )
 
@@ -74,7 +74,7 @@ func (n *night) releaseAtOneInstant(p *world.Party, drafts []hotline.ID) {
 			if err != nil {
 				return err
 			}
-			r := d.Composer().ReviewDraft(d.ctx, &view.Formatter{Book: codebook.Open(codebook.English)}, draft)
+			r := d.Composer().ReviewDraft(d.ctx, &words.Formatter{Book: codebook.Open(codebook.English)}, draft)
 			if r.Texts("not-releasable") != nil || r.Admit(officer.Consent{}) != nil {
 				return errNothingToDo
 			}

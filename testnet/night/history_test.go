@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/world"
 )
@@ -28,8 +28,8 @@ type caseLook struct {
 	party  *world.Party
 	at     hotline.Time
 	status *desk.StatusView
-	desk   *view.Case
-	listed *view.CaseSummary // its row in the list of cases
+	desk   *words.Case
+	listed *words.CaseSummary // its row in the list of cases
 	inbox  []desk.InboxItem
 	// The marks on the screen, those of them that it shows as retracted, and those of each export.
 	shown, retracted []*mark
@@ -226,7 +226,7 @@ func (j *caseJudge) isRetracted(st *hotline.Statement) bool {
 // checkStatements checks that the desk and the inbox have each statement, and mark the same ones as
 // retracted.
 func (j *caseJudge) checkStatements() {
-	onDesk := map[hotline.ID]*view.Entry{}
+	onDesk := map[hotline.ID]*words.Entry{}
 	for _, e := range j.desk.Entries {
 		onDesk[e.ID] = e
 		for _, ack := range e.ReadBy {
@@ -267,7 +267,7 @@ func (j *caseJudge) checkDuties() {
 			j.fail("a duty is missing", "%s about %s", d.Class, d.Subject.Short())
 		}
 		if ours := d.Class == hotline.DutyAcknowledge || d.Class.FulfilledBy() != 0; ours &&
-			(c.State != view.CaseOpen && c.State != view.CaseRetracted || len(c.Next) == 0) {
+			(c.State != words.CaseOpen && c.State != words.CaseRetracted || len(c.Next) == 0) {
 			j.fail("a case with a duty asks for nothing", "it is %s with %d next steps, and we owe %s about %s",
 				c.State, len(c.Next), d.Class, d.Subject.Short())
 		}

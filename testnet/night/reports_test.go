@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
 	printed "example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/world"
 )
 
@@ -62,7 +62,7 @@ func (c *reportsKeepLabels) step(n *night) {
 	}
 }
 
-func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *view.Report) {
+func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *words.Report) {
 	var page bytes.Buffer
 	d.n.Must(printed.Write(&page, made, codebook.Open(codebook.English)))
 	label := html.UnescapeString(string(printedLabel.FindSubmatch(page.Bytes())[1]))

@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/world"
 )
 
@@ -44,7 +44,7 @@ func (d *atDesk) screen() (*screen, error) {
 	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
 		parts := t.Parts // one card shows those of a correction, at the place of the most urgent
 		if parts == nil {
-			parts = []view.Task{t}
+			parts = []words.Task{t}
 		}
 		for _, part := range parts {
 			part.Precedence = t.Precedence
@@ -55,7 +55,7 @@ func (d *atDesk) screen() (*screen, error) {
 	return s, nil
 }
 
-func rowOfTask(t *view.Task) screenRow {
+func rowOfTask(t *words.Task) screenRow {
 	row := screenRow{DutyView: t.DutyView, cause: t.Item.Cause, count: t.Count}
 	if t.Signer != "" {
 		row.cause, row.draft, row.signer = desk.CauseDraft, t.Header, t.Signer

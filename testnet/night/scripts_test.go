@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/world"
 )
@@ -203,7 +203,7 @@ func (x script) sign(what string, a form.Answers, act *officer.Act, err error) o
 	}
 	err = act.Sign(context.Background(), officer.Consent{Despite: x.despite})
 	if sent := act.Sent(); sent != nil {
-		return x.finish(append([]*view.Sent{sent}, sent.Further...), err)
+		return x.finish(append([]*words.Sent{sent}, sent.Further...), err)
 	}
 	return x.finish(nil, err)
 }
@@ -216,7 +216,7 @@ func (x script) flood(log string, target *mark, a form.Answers) outcome {
 		return io.NopCloser(strings.NewReader(log)), nil
 	}})
 	x.Must(err)
-	plan, err := flood.Prepare(ctx, d, &view.Formatter{Book: codebook.Open(codebook.English)}, l,
+	plan, err := flood.Prepare(ctx, d, &words.Formatter{Book: codebook.Open(codebook.English)}, l,
 		flood.Choice{Targets: flood.Targets{Chosen: []string{target.String()}}, Least: 1,
 			Answers: with(a, form.Answers{"releaser": {x.p.Name("R1")}})})
 	if err == nil {
@@ -226,7 +226,7 @@ func (x script) flood(log string, target *mark, a form.Answers) outcome {
 		return x.finish(nil, err)
 	}
 
-	var sent []*view.Sent
+	var sent []*words.Sent
 	for _, line := range plan.Lines {
 		if line.Sent != nil {
 			sent = append(sent, line.Sent)
@@ -236,7 +236,7 @@ func (x script) flood(log string, target *mark, a form.Answers) outcome {
 }
 
 // finish releases the drafts among what was sent, and waits for the delivery.
-func (x script) finish(sent []*view.Sent, err error) outcome {
+func (x script) finish(sent []*words.Sent, err error) outcome {
 	o := outcome{err: err}
 	for _, part := range sent {
 		st := part.Statement
@@ -255,7 +255,7 @@ func (x script) finish(sent []*view.Sent, err error) outcome {
 	return o
 }
 
-func (x script) release(drafted *view.Sent) (*hotline.Statement, error) {
+func (x script) release(drafted *words.Sent) (*hotline.Statement, error) {
 	ctx, d := context.Background(), x.desk(x.p, drafted.WaitsFor.Name[len("XA-"):])
 	draft, err := d.Reader().Draft(ctx, drafted.Statement.ID.String())
 	x.Must(err)

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/testnet/network"
 )
@@ -53,7 +53,7 @@ func appendToFeed(w *network.Network, lines string) error {
 
 // submitForm fills a form about a hit or a statement, signs it and sends it.
 func submitForm(ctx context.Context, o *network.Officer, kind hotline.Kind, subjectID string,
-	a form.Answers) (*view.Sent, error) {
+	a form.Answers) (*words.Sent, error) {
 	s, err := network.OpenSession(ctx, o)
 	if err != nil {
 		return nil, err

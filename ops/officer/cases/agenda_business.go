@@ -7,11 +7,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // How long business stays on the list if no statement ends it.
@@ -26,7 +25,7 @@ const (
 // newest first, and returns a task for each that is still open.
 var businessKinds = []struct {
 	kind hotline.Kind
-	rows func(*businessReader, context.Context, []history.Entry) ([]view.Task, error)
+	rows func(*businessReader, context.Context, []history.Entry) ([]words.Task, error)
 }{
 	{hotline.KindSuspension, (*businessReader).suspensions},
 	{hotline.KindAdmission, (*businessReader).admissions},
@@ -45,7 +44,7 @@ type businessReader struct {
 // statements of each party it did not read. The parties take turns, so that a list that is cut
 // shows something of each. An officer who takes no part in the watch gets none.
 func (s *Reader) Business(ctx context.Context,
-	status *desk.StatusView) (tasks []view.Task, older map[hotline.Party]int, err error) {
+	status *desk.StatusView) (tasks []words.Task, older map[hotline.Party]int, err error) {
 	if !s.MayTake() {
 		return nil, nil, nil
 	}
@@ -69,23 +68,23 @@ func (s *Reader) Business(ctx context.Context,
 		}
 		tasks = append(tasks, rows...)
 	}
-	return seq.InTurns(tasks, func(t view.Task) hotline.Party { return t.Peer }), older, nil
+	return seq.InTurns(tasks, func(t words.Task) hotline.Party { return t.Peer }), older, nil
 }
 
 // newBusiness returns the task of a statement about which we need to do nothing.
-func newBusiness(e *history.Entry, until hotline.Time) view.Task {
-	row := &business.BusinessRow{Header: new(e.Statement.Header), Body: e.Body, Until: until}
-	return view.Task{Count: 1, Header: row.Header, Body: e.Body, Quoted: e.Label(),
+func newBusiness(e *history.Entry, until hotline.Time) words.Task {
+	row := &words.BusinessRow{Header: new(e.Statement.Header), Body: e.Body, Until: until}
+	return words.Task{Count: 1, Header: row.Header, Body: e.Body, Quoted: e.Label(),
 		Item: desk.Item{Step: desk.StepWait}, Business: row,
 		DutyView: desk.DutyView{Subject: e.ID, Case: e.Case, Peer: e.From, Precedence: e.Precedence,
 			Status: e.Status, Opened: e.Time}}
 }
 
 // makeOurTurn gives a task a form, or leaves it to the colleagues who can sign that.
-func (s *businessReader) makeOurTurn(t *view.Task, k hotline.Kind) {
+func (s *businessReader) makeOurTurn(t *words.Task, k hotline.Kind) {
 	t.Business.Owed = k
 	if s.MaySign(form.Of(k)) {
-		t.Action, t.Form = view.FillForm, k
+		t.Action, t.Form = words.FillForm, k
 		t.Item.Step = "" // the form is the step
 	} else {
 		t.Item.Step = desk.StepWrite
@@ -101,7 +100,7 @@ func (s *businessReader) markRetracted(ctx context.Context, entries []history.En
 	return s.MarkRetracted(ctx, items...)
 }
 
-func (s *businessReader) notices(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+func (s *businessReader) notices(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
 	entries = slices.DeleteFunc(entries, func(e history.Entry) bool {
 		notice, ok := e.Body.(*hotline.AdvanceNotice)
 		return !ok || notice.Until <= s.Time()
@@ -117,7 +116,7 @@ func (s *businessReader) notices(ctx context.Context, entries []history.Entry) (
 
 // suspensions returns a row for each suspension that is its author's last word towards some party.
 // A statement in a case speaks only for that case.
-func (s *businessReader) suspensions(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+func (s *businessReader) suspensions(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
 	type scope struct {
 		by, towards hotline.Party
 		in          hotline.CaseID
@@ -154,7 +153,7 @@ func (s *businessReader) suspensions(ctx context.Context, entries []history.Entr
 
 // admissions returns a row for each admission of our party as an adviser that no finding of ours
 // has followed.
-func (s *businessReader) admissions(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+func (s *businessReader) admissions(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
 	for _, e := range entries {
 		until := e.Time + listedAfterAdmission
 		if b, ok := e.Body.(*hotline.Admission); !ok || b.Adviser != s.Party() || until <= s.Time() {
@@ -182,7 +181,7 @@ func AwaitsFinding(c *history.Case, e *history.Entry, now hotline.Time) bool {
 }
 
 // consultations returns a row for each call to which a reply is owed, or whose meeting lies ahead.
-func (s *businessReader) consultations(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+func (s *businessReader) consultations(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
 	replied, err := s.recentlyReplied(ctx, entries)
 	if err != nil {
 		return nil, err
@@ -225,7 +224,7 @@ func (s *businessReader) hasDuty(class hotline.Duty, e *history.Entry) bool {
 
 // requestsForHelp returns a row for each request to which an answer is owed, or was given lately.
 // The next shift must know who has promised help.
-func (s *businessReader) requestsForHelp(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+func (s *businessReader) requestsForHelp(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
 	for _, e := range entries {
 		hasDuty := s.hasDuty(hotline.DutyAssist, &e)
 		if !hasDuty && e.Time+listedAfterReply <= s.Time() {
@@ -266,10 +265,10 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 
 // addAnswers adds each party's answer to the task of a request, and reports whether no further one
 // is awaited.
-func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded bool) {
+func (s *businessReader) addAnswers(t *words.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
 	for _, q := range c.File.RequestsOf(t.Subject, s.Party()) {
-		a := business.AnswerTo(c.File, q)
+		a := words.AnswerTo(c.File, q)
 		t.Quoted = hotline.StrictestTLP(t.Quoted, a.Label)
 		a.HasLeft = c.File.AbsenceOf(s.Viewpoint(), q.Asked, t.Subject).HasLeft()
 		t.Business.Answers = append(t.Business.Answers, a)
@@ -280,16 +279,16 @@ func (s *businessReader) addAnswers(t *view.Task, c *history.Case) (isConcluded 
 
 // endOfConsultations returns when a call leaves the list once no reply is owed. If a state has
 // proposed another time, nobody has met at the first one.
-func endOfConsultations(t *view.Task, proposed hotline.Time) hotline.Time {
+func endOfConsultations(t *words.Task, proposed hotline.Time) hotline.Time {
 	latest := lastAnswered(t) + listedAfterReply
-	if proposed != 0 && slices.ContainsFunc(t.Business.Answers, business.BusinessAnswer.ProposesAnotherTime) {
+	if proposed != 0 && slices.ContainsFunc(t.Business.Answers, words.BusinessAnswer.ProposesAnotherTime) {
 		proposed += listedAfterAnswer
 	}
 	return min(cmp.Or(proposed, latest), latest)
 }
 
 // lastAnswered returns the time of the newest answer to a request, or else its own.
-func lastAnswered(t *view.Task) hotline.Time {
+func lastAnswered(t *words.Task) hotline.Time {
 	last := t.Opened
 	for _, a := range t.Business.Answers {
 		last = max(last, a.Time)

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // StatusWithAllDuties returns the group's status with all that needs a person in Attention, and the
@@ -39,12 +39,12 @@ func (s *Reader) StatusWithAllDuties(ctx context.Context) (*desk.StatusView, err
 
 // InboxRows orders a page of the inbox for display. Statements that wait for an acknowledgement
 // come first; at most maxWaitingAdded of them are added to the page. Many similar ones share a row.
-func (s *Reader) InboxRows(ctx context.Context, inboxItems []desk.InboxItem, maxWaitingAdded uint64) ([]view.InboxRow, error) {
+func (s *Reader) InboxRows(ctx context.Context, inboxItems []desk.InboxItem, maxWaitingAdded uint64) ([]words.InboxRow, error) {
 	v, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
-	rows, _ := view.WaitingRows(v)
+	rows, _ := words.WaitingRows(v)
 	var open []desk.DutyView
 	for _, row := range rows {
 		open = append(open, row.Duty)
@@ -59,14 +59,14 @@ func (s *Reader) InboxRows(ctx context.Context, inboxItems []desk.InboxItem, max
 	}
 	s.Warn(s.MarkRetracted(ctx, marked...))
 	s.AddTitles(ctx, marked...)
-	var list []view.InboxRow
+	var list []words.InboxRow
 	for i := range items {
 		it := &items[i]
 		switch n := slices.IndexFunc(rows, func(row desk.DutyRow) bool { return rowIncludesStatement(&row, it) }); {
 		case n < 0:
-			list = append(list, view.InboxRow{Item: it})
+			list = append(list, words.InboxRow{Item: it})
 		case rows[n].Duty.Subject == it.ID:
-			list = append(list, view.InboxRow{Item: it, Folded: &rows[n]})
+			list = append(list, words.InboxRow{Item: it, Folded: &rows[n]})
 		}
 	}
 	return list, nil
@@ -179,8 +179,8 @@ func (s *Reader) setTitles(ctx context.Context, items []*desk.InboxItem, wanted 
 
 // AddFirstWords gives each row without a title the first words of its statement, for people to
 // read. If the lookup fails, it warns and leaves the remaining rows as they are.
-func (s *Reader) AddFirstWords(ctx context.Context, p *view.Formatter, rows []view.InboxRow) {
-	items := seq.Map(rows, func(r view.InboxRow) *desk.InboxItem { return r.Item })
+func (s *Reader) AddFirstWords(ctx context.Context, p *words.Formatter, rows []words.InboxRow) {
+	items := seq.Map(rows, func(r words.InboxRow) *desk.InboxItem { return r.Item })
 	wanted := func(it *desk.InboxItem) bool { return it.Title == "" && mayHaveWords(it) }
 	s.setTitles(ctx, items, wanted, func(body hotline.Body) string {
 		return cmp.Or(history.TitleOf(body), codebook.WithoutIsolates(p.FirstWords(body)))

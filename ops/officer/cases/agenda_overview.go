@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -26,21 +26,21 @@ const (
 // Overview returns the agenda for a status from StatusWithAllDuties, and the live cases that are
 // disputed or late. A case is live while it has a duty, and for a day after its last mark. The
 // tasks say what is retracted, and who calls the director. last is as in [Reader.Agenda].
-func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview {
+func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *words.Agenda) *words.Overview {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	r := s.requestForMarks(status)
 	s.Conn.Client.Expect(ctx, &desk.Request{Inbox: new(r)})
-	o := &view.Overview{Agenda: *s.Agenda(ctx, status, last)}
+	o := &words.Overview{Agenda: *s.Agenda(ctx, status, last)}
 	s.addMarked(ctx, o, status, r)
 	return o
 }
 
 // MarkedCases returns an overview without the agenda, for a caller that has read that already.
-func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *view.Overview {
+func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *words.Overview {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
-	o := new(view.Overview)
+	o := new(words.Overview)
 	s.addMarked(ctx, o, status, s.requestForMarks(status))
 	return o
 }
@@ -56,7 +56,7 @@ func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
 }
 
 // addMarked adds the marked cases that a request finds, and annotates the tasks.
-func (s *Reader) addMarked(ctx context.Context, o *view.Overview, status *desk.StatusView, r desk.InboxRequest) {
+func (s *Reader) addMarked(ctx context.Context, o *words.Overview, status *desk.StatusView, r desk.InboxRequest) {
 	owed := DutiesByCase(status.Duties)
 	var seen []desk.InboxItem
 	err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
@@ -76,10 +76,10 @@ func (s *Reader) addMarked(ctx context.Context, o *view.Overview, status *desk.S
 	for id, f := range files {
 		marks := history.Marks(s.Party(), f, owed[id])
 		if slices.ContainsFunc(marks, func(m history.CaseMark) bool { return owed[id] != nil || m.Time > s.Time()-oneDay }) {
-			o.Marked = append(o.Marked, view.MarkedCase{ID: id, Marks: marks})
+			o.Marked = append(o.Marked, words.MarkedCase{ID: id, Marks: marks})
 		}
 	}
-	slices.SortFunc(o.Marked, func(a, b view.MarkedCase) int {
+	slices.SortFunc(o.Marked, func(a, b words.MarkedCase) int {
 		x, y := a.Marks[0], b.Marks[0]
 		return cmp.Or(cmp.Compare(x.Status, y.Status), cmp.Compare(x.Kind, y.Kind), cmp.Compare(x.Precedence, y.Precedence),
 			cmp.Compare(y.Time, x.Time))
@@ -91,9 +91,9 @@ func (s *Reader) addMarked(ctx context.Context, o *view.Overview, status *desk.S
 
 // annotateTasks marks the tasks whose subject is retracted in one of the files, or only corrected,
 // and reads the calls for the director.
-func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files history.Files) {
+func (s *Reader) annotateTasks(ctx context.Context, a *words.Agenda, files history.Files) {
 	calls, read := 0, history.Files{}
-	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+	for _, list := range [][]words.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
 			switch t := &list[i]; {
 			case t.ShowsRetraction():
@@ -109,7 +109,7 @@ func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files histor
 					}
 				}
 				if f := read[*t.Case]; f != nil {
-					view.MarkTask(t, f)
+					words.MarkTask(t, f)
 				}
 			case t.Item.Cause == desk.CauseDirector && t.Case != nil && calls < maxMarkedCases:
 				calls++
@@ -122,7 +122,7 @@ func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files histor
 // describeCall adds the caller to a call for the director, and a statement that says what the case
 // is about: the one that gave the case its id may be the peer's own. After an error, the task still
 // says who is called.
-func (s *Reader) describeCall(ctx context.Context, t *view.Task) {
+func (s *Reader) describeCall(ctx context.Context, t *words.Task) {
 	s.Conn.ExpectCase(ctx, *t.Case)
 	b, _ := s.Notebook(ctx, *t.Case)
 	t.Call = b.Call
@@ -137,7 +137,7 @@ func (s *Reader) describeCall(ctx context.Context, t *view.Task) {
 
 // readMarkedStatements fetches the statement that each case's first mark is about. A case whose
 // statement cannot be read is listed without it.
-func (s *Reader) readMarkedStatements(ctx context.Context, list []view.MarkedCase) {
+func (s *Reader) readMarkedStatements(ctx context.Context, list []words.MarkedCase) {
 	var n needs.Needs
 	for _, c := range list {
 		n.Statements = append(n.Statements, c.Marks[0].About.String())

@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // questions returns a row for each question that is open, or has closed within the last week. It is
 // our turn while we can give our party's first position.
-func (s *businessReader) questions(ctx context.Context, entries []history.Entry) (rows []view.Task, _ error) {
+func (s *businessReader) questions(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
 	entries = slices.DeleteFunc(entries, func(e history.Entry) bool {
 		if q, ok := e.Body.(*hotline.Question); ok {
 			return q.Closes+listedAfterVote <= s.Time()
@@ -50,7 +50,7 @@ func (s *businessReader) questions(ctx context.Context, entries []history.Entry)
 
 // OpenQuestions returns a task for each question on which this officer can still give our party's
 // first position.
-func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
+func (s *Reader) OpenQuestions(ctx context.Context) ([]words.Task, error) {
 	if !s.MaySign(form.Of(hotline.KindPosition)) {
 		return nil, nil
 	}
@@ -61,12 +61,12 @@ func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
 		return nil, err
 	}
 	list, err := (&businessReader{Reader: s}).questions(ctx, entries)
-	return slices.DeleteFunc(list, func(t view.Task) bool { return t.Action == 0 }), err
+	return slices.DeleteFunc(list, func(t words.Task) bool { return t.Action == 0 }), err
 }
 
 // Questions returns the newest questions in the log, at most limit, each with the count of its
 // positions. It skips, with a warning, those that this officer cannot read.
-func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, error) {
+func (s *Reader) Questions(ctx context.Context, limit uint64) ([]words.Counted, error) {
 	v, err := s.Conn.List(ctx, &group.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
 	if err != nil {
 		return nil, err
@@ -74,8 +74,8 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 	return s.countQuestions(ctx, slices.DeleteFunc(v.Items, func(it desk.InboxItem) bool { return it.Code != "" }))
 }
 
-func (s *Reader) countQuestions(ctx context.Context, items []desk.InboxItem) ([]view.Counted, error) {
-	list := make([]view.Counted, 0, len(items))
+func (s *Reader) countQuestions(ctx context.Context, items []desk.InboxItem) ([]words.Counted, error) {
+	list := make([]words.Counted, 0, len(items))
 	for _, it := range items {
 		if s.mergeSplitQuestion(ctx, list, &it) {
 			continue
@@ -84,7 +84,7 @@ func (s *Reader) countQuestions(ctx context.Context, items []desk.InboxItem) ([]
 		switch {
 		case err == nil:
 			it.TLP = st.Label()
-			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
+			list = append(list, words.Counted{InboxItem: it, Asks: asks, Count: count})
 		case fault.IsSingleStatementError(err):
 			s.Warn(fault.Skipped(it.Kind, it.ID, it.From, err))
 		default:
@@ -97,7 +97,7 @@ func (s *Reader) countQuestions(ctx context.Context, items []desk.InboxItem) ([]
 // mergeSplitQuestion reports whether a statement is another part of a question to all that is
 // already in questions. If so, it replaces that element: questions runs from new to old, and the
 // asker quotes the oldest part.
-func (s *Reader) mergeSplitQuestion(ctx context.Context, questions []view.Counted, it *desk.InboxItem) (merged bool) {
+func (s *Reader) mergeSplitQuestion(ctx context.Context, questions []words.Counted, it *desk.InboxItem) (merged bool) {
 	for i := range questions {
 		q := &questions[i]
 		if q.Count.Digest == "" || it.Case == nil || *q.Case != *it.Case {

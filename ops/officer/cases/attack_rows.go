@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // attackRows returns one row for each attack in some cases, the gravest first and the ended ones
 // last. owed holds the open duties by case, and owedIsCut says that it lacks some.
-func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.CaseID][]desk.DutyView, owedIsCut bool) (rows []view.Attack) {
+func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.CaseID][]desk.DutyView, owedIsCut bool) (rows []words.Attack) {
 	var files []*casefile.File
 	for _, c := range read {
 		files = append(files, c.File)
@@ -30,12 +30,12 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 			rows = append(rows, row)
 		}
 	}
-	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsOfOrigin(rows, x, v.Self) })
+	rows = joinRows(rows, func(x *words.Attack) []*words.Attack { return rowsOfOrigin(rows, x, v.Self) })
 	// The state that has lost a case cannot be told of its end.
-	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsAskedAnew(rows, x, v.Self) })
-	for _, standFor := range []func(*view.Attack) []*view.Attack{
-		func(x *view.Attack) []*view.Attack { return rowsAskedInstead(rows, x, v.Self) },
-		func(x *view.Attack) []*view.Attack { return rowsThatTakeUp(rows, x) },
+	rows = joinRows(rows, func(x *words.Attack) []*words.Attack { return rowsAskedAnew(rows, x, v.Self) })
+	for _, standFor := range []func(*words.Attack) []*words.Attack{
+		func(x *words.Attack) []*words.Attack { return rowsAskedInstead(rows, x, v.Self) },
+		func(x *words.Attack) []*words.Attack { return rowsThatTakeUp(rows, x) },
 	} {
 		for n := range rows {
 			askToTellOfEnd(&rows[n], standFor(&rows[n]))
@@ -47,7 +47,7 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 			a.Movers, a.Move.Do = []hotline.Party{v.Self}, string(casefile.MoveTell)
 		}
 	}
-	slices.SortFunc(rows, func(a, b view.Attack) int {
+	slices.SortFunc(rows, func(a, b words.Attack) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), rankOfRow(&a)-rankOfRow(&b), cmp.Compare(a.Precedence, b.Precedence),
 			cmp.Compare(b.First.Gravity(), a.First.Gravity()), cmp.Compare(b.Changed, a.Changed),
 			cmp.Compare(a.ID.Key(), b.ID.Key()), cmp.Compare(a.First.Victim, b.First.Victim))
@@ -55,7 +55,7 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 	return rows
 }
 
-func rankOfRow(a *view.Attack) int {
+func rankOfRow(a *words.Attack) int {
 	switch {
 	case !a.First.GoesOn():
 		return 2
@@ -97,8 +97,8 @@ func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 
 // newAttackRow returns the row of some attacks of one case that stand alike. It has only the
 // duties and steps that concern their parties.
-func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, alike []casefile.Attack) view.Attack {
-	row := view.Attack{First: alike[0], Cases: []hotline.CaseID{c.ID}, Listings: c}
+func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, alike []casefile.Attack) words.Attack {
+	row := words.Attack{First: alike[0], Cases: []hotline.CaseID{c.ID}, Listings: c}
 	concerns := map[hotline.Party]bool{"": true}
 	for _, a := range alike {
 		row.Victims = append(row.Victims, a.Victim)
@@ -133,7 +133,7 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 
 // addAnswers gives a row what its states have last said, and the answers of states that have no
 // row in the case, such as those that we have asked for help. attacks are those of its case.
-func addAnswers(row *view.Attack, said []history.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
+func addAnswers(row *words.Attack, said []history.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
 	isInRow := func(p hotline.Party) bool { return p == row.First.Other || slices.Contains(row.Victims, p) }
 	hasRow := func(p hotline.Party) bool {
 		return slices.ContainsFunc(attacks, func(a casefile.Attack) bool { return a.Peer(self) == p })
@@ -161,10 +161,10 @@ func addAnswers(row *view.Attack, said []history.LastAnswer, attacks []casefile.
 // whose command is shown with the duty to reply.
 func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
 	if a.Step != nil && a.Step.Do != casefile.Reply {
-		commands = append(commands, view.Command(a.Step))
+		commands = append(commands, words.Command(a.Step))
 	}
 	if a.Other == self && a.Move != casefile.MoveTell && !a.OwesReply() {
-		commands = append(commands, view.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
+		commands = append(commands, words.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
 	}
 	return commands
 }
@@ -192,7 +192,7 @@ func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 }
 
 // joinRows removes each row for which others stand, and gives those its duties, steps and label.
-func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (kept []view.Attack) {
+func joinRows(rows []words.Attack, standFor func(*words.Attack) []*words.Attack) (kept []words.Attack) {
 	joined := make([]bool, len(rows))
 	for n := range rows {
 		x := &rows[n]
@@ -225,7 +225,7 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 
 // takenBackByReporter returns the sources of our request that a third state has since taken out of
 // its report. The request is in a case of its own, so nothing else would show that there.
-func takenBackByReporter(report, request *view.Attack) (values []string) {
+func takenBackByReporter(report, request *words.Attack) (values []string) {
 	for _, c := range report.File.Corrections() {
 		if wrong, _ := c.Wrong(); c.Main.From == report.First.Other {
 			values = append(values, seq.Without(wrong, report.First.Sources()...)...)
@@ -235,7 +235,7 @@ func takenBackByReporter(report, request *view.Attack) (values []string) {
 	return slices.DeleteFunc(values, func(value string) bool { return !slices.Contains(listed, value) })
 }
 
-func hasStep(a *view.Attack, do casefile.Action) bool {
+func hasStep(a *words.Attack, do casefile.Action) bool {
 	return slices.ContainsFunc(a.Steps, func(s casefile.Step) bool { return s.Do == do })
 }
 
@@ -243,7 +243,7 @@ func hasStep(a *view.Attack, do casefile.Action) bool {
 // original request, which x then joins, if that attack goes on or its victim has reported the end.
 // There is one exception: x keeps its own row if the original attack has ended, x still goes on,
 // and we have nothing to pass on.
-func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
+func rowsOfOrigin(rows []words.Attack, x *words.Attack, self hotline.Party) []*words.Attack {
 	if !x.First.PassedOn || x.First.Victim != self {
 		return nil
 	}
@@ -251,7 +251,7 @@ func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*vie
 		a, asked := &rows[n].First, rows[n].File.Find(x.File.Origin(self))
 		isOver := a.Traffic == casefile.Ended && (a.Step != nil || !x.First.GoesOn())
 		if asked != nil && a.Victim == asked.From && a.Other == self && (a.GoesOn() || isOver) {
-			return []*view.Attack{&rows[n]}
+			return []*words.Attack{&rows[n]}
 		}
 	}
 	return nil
@@ -259,7 +259,7 @@ func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*vie
 
 // rowsAskedInstead returns the row of our newest request for all the sources that a state
 // has disowned in x. What we have told that state since keeps x a row of its own.
-func rowsAskedInstead(rows []view.Attack, x *view.Attack, self hotline.Party) (newest []*view.Attack) {
+func rowsAskedInstead(rows []words.Attack, x *words.Attack, self hotline.Party) (newest []*words.Attack) {
 	old, sources := &x.First, x.First.Sources()
 	if old.Victim != self || old.Stop == nil || old.PassedOn || len(sources) == 0 ||
 		old.GoesOn() && old.Answer != casefile.NotOurs {
@@ -278,7 +278,7 @@ func rowsAskedInstead(rows []view.Attack, x *view.Attack, self hotline.Party) (n
 		case !a.GoesOn() && a.Traffic != casefile.Ended:
 		case old.LifeAtRisk != nil && a.LifeAtRisk == nil:
 		case len(seq.Without(sources, a.Sources()...)) == 0:
-			newest, since = []*view.Attack{&rows[n]}, a.Stop.Statement
+			newest, since = []*words.Attack{&rows[n]}, a.Stop.Statement
 		}
 	}
 	return newest
@@ -286,8 +286,8 @@ func rowsAskedInstead(rows []view.Attack, x *view.Attack, self hotline.Party) (n
 
 // askToTellOfEnd adds a step to the last of our requests that stand for an earlier row, once we
 // have seen them all end. Until we tell the state of that row, the attack stays on its lists.
-func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
-	var last *view.Attack
+func askToTellOfEnd(earlier *words.Attack, requests []*words.Attack) {
+	var last *words.Attack
 	for _, x := range requests {
 		if x.First.GoesOn() {
 			return
@@ -302,7 +302,7 @@ func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 	last.Untold = append(last.Untold, earlier.ID)
 	step := casefile.Step{Do: casefile.Confirm, Party: earlier.First.Other, Form: hotline.KindInformation,
 		About: cmp.Or(earlier.First.Report, earlier.First.About), Since: last.First.Last.Time}
-	last.Commands = append(last.Commands, view.Command(&step))
+	last.Commands = append(last.Commands, words.Command(&step))
 	// If the earlier row has such a step already, joinRows will copy it.
 	if !hasStep(earlier, casefile.Confirm) && !hasStep(earlier, casefile.ConfirmEnd) {
 		last.Steps = append(last.Steps, step)
@@ -311,7 +311,7 @@ func askToTellOfEnd(earlier *view.Attack, requests []*view.Attack) {
 }
 
 // rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.
-func rowsThatTakeUp(rows []view.Attack, x *view.Attack) []*view.Attack {
+func rowsThatTakeUp(rows []words.Attack, x *words.Attack) []*words.Attack {
 	if x.First.Report == nil || !x.First.GoesOn() && x.First.Traffic != casefile.Ended {
 		return nil
 	}
@@ -320,17 +320,17 @@ func rowsThatTakeUp(rows []view.Attack, x *view.Attack) []*view.Attack {
 
 // rowsAskedAnew returns the rows of our later requests that stand for x, which the other state has
 // lost.
-func rowsAskedAnew(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
+func rowsAskedAnew(rows []words.Attack, x *words.Attack, self hotline.Party) []*words.Attack {
 	if !x.First.MustAskAnew(self) {
 		return nil
 	}
-	isElsewhere := func(a *view.Attack) bool { return a.First.Other != x.First.Other || a.First.Absence.IsAbsent() }
+	isElsewhere := func(a *words.Attack) bool { return a.First.Other != x.First.Other || a.First.Absence.IsAbsent() }
 	return slices.DeleteFunc(requestsForAllSources(rows, x), isElsewhere)
 }
 
 // requestsForAllSources returns the rows of our requests that share a source with x, if together
 // they take it up.
-func requestsForAllSources(rows []view.Attack, x *view.Attack) (list []*view.Attack) {
+func requestsForAllSources(rows []words.Attack, x *words.Attack) (list []*words.Attack) {
 	var own []casefile.Attack
 	sources := x.First.Sources()
 	for n := range rows {

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // maxListedForCards limits the statements that are listed to find the cases of cards.
@@ -93,8 +93,8 @@ func (s *Reader) opensWithRequest(it *desk.InboxItem) bool {
 
 // addCards ties together the rows of our requests that we made at the same time in several cases,
 // or in several rounds of a flood. began comes from joinRounds, and incomplete from restOfCards.
-func addCards(rows []view.Attack, self hotline.Party, began map[hotline.CaseID]hotline.Time, incomplete map[hotline.Time]bool) {
-	members := map[casefile.Batch][]*view.Attack{}
+func addCards(rows []words.Attack, self hotline.Party, began map[hotline.CaseID]hotline.Time, incomplete map[hotline.Time]bool) {
+	members := map[casefile.Batch][]*words.Attack{}
 	for n := range rows {
 		a := &rows[n]
 		if b := a.File.Batch(self); b != (casefile.Batch{}) && a.First.Victim == self {
@@ -105,10 +105,10 @@ func addCards(rows []view.Attack, self hotline.Party, began map[hotline.CaseID]h
 		}
 	}
 	for _, list := range members {
-		if !slices.ContainsFunc(list, func(a *view.Attack) bool { return a.ID != list[0].ID }) {
+		if !slices.ContainsFunc(list, func(a *words.Attack) bool { return a.ID != list[0].ID }) {
 			continue
 		}
-		card := new(view.AttackCard)
+		card := new(words.AttackCard)
 		for _, a := range list {
 			card.Incomplete = card.Incomplete || incomplete[a.File.Batch(self).Issued]
 			card.Rows = append(card.Rows, *a)
@@ -118,7 +118,7 @@ func addCards(rows []view.Attack, self hotline.Party, began map[hotline.CaseID]h
 }
 
 // addFlood gives the row of a case its card, if we have asked other states about its attack.
-func (s *Reader) addFlood(ctx context.Context, index *Index, c *view.Case, past *history.Case, status *desk.StatusView) error {
+func (s *Reader) addFlood(ctx context.Context, index *Index, c *words.Case, past *history.Case, status *desk.StatusView) error {
 	batch := past.File.Batch(s.Party())
 	_, isRound := topicOf(past)
 	if batch == (casefile.Batch{}) || c.AttackRows == nil || !index.mayHaveOthers(c.ID, batch.Issued, isRound) {
@@ -137,7 +137,7 @@ func (s *Reader) addFlood(ctx context.Context, index *Index, c *view.Case, past 
 	addCards(rows, s.Party(), began, incomplete)
 	for n := range c.AttackRows {
 		own := &c.AttackRows[n]
-		isOwn := func(a view.Attack) bool { return a.ID == own.ID && a.First.Victim == own.First.Victim }
+		isOwn := func(a words.Attack) bool { return a.ID == own.ID && a.First.Victim == own.First.Victim }
 		if k := slices.IndexFunc(rows, isOwn); k >= 0 {
 			own.Card = rows[k].Card
 		}

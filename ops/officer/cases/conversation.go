@@ -15,16 +15,16 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // readConversation fetches one page of a case's statements, after skipping the newest skip
 // statements.
 func (s *Reader) readConversation(ctx context.Context, file *CaseFile, past *history.Case,
-	skip int) (view.Conversation, error) {
+	skip int) (words.Conversation, error) {
 	end := len(file.Entries) - min(max(skip, 0), max(len(file.Entries)-1, 0))
 	start := max(0, end-needs.ConversationPage)
-	c := view.Conversation{Size: needs.ConversationPage, Older: start, Newer: len(file.Entries) - end,
+	c := words.Conversation{Size: needs.ConversationPage, Older: start, Newer: len(file.Entries) - end,
 		Incomplete: !file.Complete}
 	entries, err := s.readAndLinkEntries(ctx, file, past, file.Entries[start:end])
 	c.Entries, c.Incomplete = entries, c.Incomplete || len(entries) < end-start
@@ -34,8 +34,8 @@ func (s *Reader) readConversation(ctx context.Context, file *CaseFile, past *his
 // readAndLinkEntries reads the indexed statements that past lacks, and links all to each other. It
 // leaves out those that the group does not show.
 func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, past *history.Case,
-	indexed []CaseEntry) ([]*view.Entry, error) {
-	list := make([]*view.Entry, len(indexed))
+	indexed []CaseEntry) ([]*words.Entry, error) {
+	list := make([]*words.Entry, len(indexed))
 	g, reading := errgroup.WithContext(ctx)
 	g.SetLimit(group.ReadsAtOnce)
 	for n := 0; n < len(indexed) && reading.Err() == nil; n++ {
@@ -54,7 +54,7 @@ func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, past *h
 			if err != nil {
 				body, v.Unreadable = nil, err.Error()
 			}
-			list[n] = &view.Entry{Statement: st, Body: body, Record: v, Ours: st.Header.From == s.Party(),
+			list[n] = &words.Entry{Statement: st, Body: body, Record: v, Ours: st.Header.From == s.Party(),
 				Retracted: file.Retracted(st.Header.From, st.ID)}
 			return nil
 		})
@@ -67,8 +67,8 @@ func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, past *h
 
 // linkRepliesAndAcks points each entry to the statement that it answers, and lists each statement's
 // acknowledgements in ReadBy.
-func linkRepliesAndAcks(list []*view.Entry) {
-	byID := map[hotline.ID]*view.Entry{}
+func linkRepliesAndAcks(list []*words.Entry) {
+	byID := map[hotline.ID]*words.Entry{}
 	for _, e := range list {
 		byID[e.ID] = e
 	}
@@ -112,7 +112,7 @@ func (c *Index) indexCaselessStatement(it *desk.InboxItem) {
 
 // Peers summarizes our exchanges with each other party, in the order of status.Peers. It reads only
 // the in-memory index.
-func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []view.Peer {
+func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []words.Peer {
 	owed := DutiesByCase(status.Duties)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -124,7 +124,7 @@ func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []view.Peer
 			}
 		}
 	}
-	list := make([]view.Peer, len(status.Peers))
+	list := make([]words.Peer, len(status.Peers))
 	for n, line := range status.Peers {
 		x := &list[n]
 		x.PeerView, x.OpenCases = line, open[line.Party]
@@ -156,7 +156,7 @@ const textsPerPage = 30
 
 // Conversation reads a page of the texts exchanged with a party outside any case, with their
 // acknowledgements. It leaves out the newest skip texts.
-func (s *Reader) Conversation(ctx context.Context, c *Index, p hotline.Party, skip int) (*view.Conversation, error) {
+func (s *Reader) Conversation(ctx context.Context, c *Index, p hotline.Party, skip int) (*words.Conversation, error) {
 	if err := c.indexNewStatements(ctx, s.Conn); err != nil {
 		return nil, err
 	}
@@ -169,12 +169,12 @@ func (s *Reader) Conversation(ctx context.Context, c *Index, p hotline.Party, sk
 
 // selectConversationPage selects one page of the texts exchanged with a party outside any case. It
 // returns the page without its entries, and the statements that the caller must fetch to fill it.
-func (c *Index) selectConversationPage(p hotline.Party, skip int) (page *view.Conversation, indexed []CaseEntry) {
+func (c *Index) selectConversationPage(p hotline.Party, skip int) (page *words.Conversation, indexed []CaseEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.peers[p]
 	if f == nil || len(f.texts) == 0 {
-		return &view.Conversation{Incomplete: c.from != 0}, nil
+		return &words.Conversation{Incomplete: c.from != 0}, nil
 	}
 	end := len(f.texts) - min(max(skip, 0), len(f.texts)-1)
 	start := max(0, end-textsPerPage)
@@ -185,7 +185,7 @@ func (c *Index) selectConversationPage(p hotline.Party, skip int) (page *view.Co
 			indexed = append(indexed, ack)
 		}
 	}
-	return &view.Conversation{Size: textsPerPage, Older: start, Newer: len(f.texts) - end,
+	return &words.Conversation{Size: textsPerPage, Older: start, Newer: len(f.texts) - end,
 		Incomplete: c.from != 0}, indexed
 }
 

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Elsewhere holds the other attacks that list a value of a case. The zero value has none.
@@ -32,7 +32,7 @@ type Elsewhere struct {
 
 // OtherAttack is an attack with the values that were looked for and that it lists.
 type OtherAttack struct {
-	*view.Attack
+	*words.Attack
 	Values []string
 	// TLP also covers Values. A follow-up may have added one under a stricter label than the row
 	// has.
@@ -41,7 +41,7 @@ type OtherAttack struct {
 
 // AttacksListing returns those of the open attacks that list some of the values, each case once.
 // Where a network holds an address or a smaller network, the two share the smaller.
-func AttacksListing(open []view.Attack, values []string) []OtherAttack {
+func AttacksListing(open []words.Attack, values []string) []OtherAttack {
 	return listing(open, values, true)
 }
 
@@ -52,7 +52,7 @@ type EndedAttacks struct{ recent Recent }
 // AttacksListing returns those of the ended attacks that list some of the values. open holds the
 // open attacks. It gives up soon, since a slow node must not hold up a warning. The result is then
 // incomplete.
-func (e *EndedAttacks) AttacksListing(ctx context.Context, log *query.Log, all Lister, open []view.Attack,
+func (e *EndedAttacks) AttacksListing(ctx context.Context, log *query.Log, all Lister, open []words.Attack,
 	status *desk.StatusView, values []string) Elsewhere {
 	if len(values) == 0 {
 		return Elsewhere{}
@@ -63,7 +63,7 @@ func (e *EndedAttacks) AttacksListing(ctx context.Context, log *query.Log, all L
 	return Elsewhere{listing(ended, values, false), !complete}
 }
 
-func listing(attacks []view.Attack, values []string, goesOn bool) (list []OtherAttack) {
+func listing(attacks []words.Attack, values []string, goesOn bool) (list []OtherAttack) {
 	wanted, compared := blocksOf(values...), map[hotline.CaseID]bool{}
 	for n := range attacks {
 		a := &attacks[n]
@@ -87,7 +87,7 @@ func listing(attacks []view.Attack, values []string, goesOn bool) (list []OtherA
 
 // Lists reports whether the attack lists one of some values.
 func (a OtherAttack) Lists(values []string) bool {
-	return listing([]view.Attack{*a.Attack}, values, a.First.GoesOn()) != nil
+	return listing([]words.Attack{*a.Attack}, values, a.First.GoesOn()) != nil
 }
 
 // sharedBy returns what some blocks have in common with a listing that stands.
@@ -105,14 +105,14 @@ func sharedBy(blocks []block, l indicators.Listing) (shared []string) {
 }
 
 // ElsewhereOf compares the listings of a case with [OtherAttacks]. unread counts the attacks that open lacks.
-func ElsewhereOf(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []view.Attack, unread int) Elsewhere {
+func ElsewhereOf(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []words.Attack, unread int) Elsewhere {
 	return Elsewhere{AttacksListing(OtherAttacks(in, status, open), seq.Map(list, blamedBy)), unread > 0}
 }
 
 // OtherAttacks returns the open attacks that bear on the blocks of a case: the others of its status, and
 // all real ones. An exercise may use a real address, and its retraction must not unblock that.
-func OtherAttacks(in hotline.CaseID, status hotline.Status, open []view.Attack) []view.Attack {
-	return slices.DeleteFunc(slices.Clone(open), func(a view.Attack) bool {
+func OtherAttacks(in hotline.CaseID, status hotline.Status, open []words.Attack) []words.Attack {
+	return slices.DeleteFunc(slices.Clone(open), func(a words.Attack) bool {
 		return a.ID == in || a.Status != status && a.Status != hotline.Actual
 	})
 }
@@ -169,9 +169,9 @@ func RetractedElsewhere(list []indicators.Listing, isChosen func(indicators.List
 	return values, concerned
 }
 
-// Advice is [view.Formatter.ListingAdvice] that advises nobody to unblock what another open attack
+// Advice is [words.Formatter.ListingAdvice] that advises nobody to unblock what another open attack
 // lists, or may list.
-func (e Elsewhere) Advice(p *view.Formatter, list []indicators.Listing) []string {
+func (e Elsewhere) Advice(p *words.Formatter, list []indicators.Listing) []string {
 	var free []string
 	var rest []indicators.Listing
 	var others []block
@@ -209,7 +209,7 @@ func (e Elsewhere) Advice(p *view.Formatter, list []indicators.Listing) []string
 
 // adviceToKeep names the retracted values that other attacks list. Our own request is no proof of
 // another attack, because it may only repeat what the other party has now taken back.
-func (e Elsewhere) adviceToKeep(p *view.Formatter, list []indicators.Listing) (advice []string) {
+func (e Elsewhere) adviceToKeep(p *words.Formatter, list []indicators.Listing) (advice []string) {
 	var held []string
 	for _, a := range e.Attacks {
 		var repeated []string

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Index lists the cases in our log with their statements, and the texts exchanged outside any case,
@@ -332,7 +332,7 @@ type CaseFilter struct {
 
 // CaseList is one page of the cases that match a filter.
 type CaseList struct {
-	Cases []view.CaseSummary
+	Cases []words.CaseSummary
 	Total int  // number of matching cases on all pages
 	Whole bool // the whole log is indexed, so no case is missing from Total
 }
@@ -363,9 +363,9 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 }
 
 // summarize describes a case that has at least one statement. owed holds its open duties.
-func summarize(f *casefile.File, v casefile.Viewpoint, owed []desk.DutyView) view.CaseSummary {
+func summarize(f *casefile.File, v casefile.Viewpoint, owed []desk.DutyView) words.CaseSummary {
 	first := f.Statements[0]
-	x := view.CaseSummary{ID: f.ID, File: f, State: view.CaseState(f.Stage(v, classesOf(owed))), Status: first.Status,
+	x := words.CaseSummary{ID: f.ID, File: f, State: words.CaseState(f.Stage(v, classesOf(owed))), Status: first.Status,
 		Precedence: first.Precedence, Subject: f.Subject().ID, Opened: first.Time, Owed: owed,
 		Marks: history.Marks(v.Self, f, owed), Attacks: f.AttacksFor(v, len(owed) > 0), Words: f.Words(v.Self)}
 	for _, a := range x.Attacks {

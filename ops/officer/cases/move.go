@@ -8,17 +8,17 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // moveOf returns who has the turn in some attacks that are in the same state, and what they must
 // do. owed holds the duties of their row.
-func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party) (movers []hotline.Party, move view.CaseAction) {
+func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party) (movers []hotline.Party, move words.CaseAction) {
 	for _, a := range attacks {
 		movers = append(movers, a.Movers...)
 	}
 	a := &attacks[0]
-	move = view.CaseAction{Do: string(a.Move), Step: a.Step}
+	move = words.CaseAction{Do: string(a.Move), Step: a.Step}
 	switch {
 	case movers == nil:
 		return nil, move
@@ -39,13 +39,13 @@ func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party)
 // showOwedReply makes it our move if we owe the reply to a corrected request, although our answer
 // to the old one has given the victim the turn. The row must not tell us to wait while our deadline
 // runs. The victim's desk still shows the victim's turn.
-func showOwedReply(row *view.Attack, self hotline.Party) {
+func showOwedReply(row *words.Attack, self hotline.Party) {
 	step := row.First.FirstReplyStep(self)
 	if step == nil || row.Movers == nil || slices.Contains(row.Movers, self) {
 		return
 	}
 	row.First.Step, row.Movers, row.Calm = step, []hotline.Party{self}, false
-	row.Move = view.CaseAction{Do: "form", Form: step.Form, Step: step}
+	row.Move = words.CaseAction{Do: "form", Form: step.Form, Step: step}
 	for n, d := range row.Owed {
 		if d.Class == hotline.DutyReply && d.Subject == step.About.ID {
 			row.Move.Duty = &row.Owed[n]
@@ -55,7 +55,7 @@ func showOwedReply(row *view.Attack, self hotline.Party) {
 
 // nextMove returns who must act next in a case, and how. The gravest attack in which somebody must
 // act decides that. If there is none, the duties and steps of the case decide.
-func nextMove(c *view.Case, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
+func nextMove(c *words.Case, v casefile.Viewpoint) ([]hotline.Party, words.CaseAction) {
 	for _, row := range c.AttackRows {
 		if row.Movers != nil {
 			return row.Movers, row.Move
@@ -64,7 +64,7 @@ func nextMove(c *view.Case, v casefile.Viewpoint) ([]hotline.Party, view.CaseAct
 	return nextDutyOrStep(&c.CaseSummary, v)
 }
 
-func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
+func nextDutyOrStep(c *words.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, words.CaseAction) {
 	self := v.Self
 	// Nobody has to move for a statement on its way that needs no acknowledgement.
 	owed := slices.DeleteFunc(slices.Clone(c.Owed), func(d desk.DutyView) bool {
@@ -85,17 +85,17 @@ func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party,
 	}
 	steps := slices.DeleteFunc(c.File.AllSteps(v), func(s casefile.Step) bool { return s.Idle })
 	if n := slices.IndexFunc(steps, func(s casefile.Step) bool { return s.Form != 0 }); n >= 0 {
-		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: steps[n].Form, Step: &steps[n]}
+		return []hotline.Party{self}, words.CaseAction{Do: "form", Form: steps[n].Form, Step: &steps[n]}
 	}
 	if len(steps) > 0 {
 		d := &desk.DutyView{Class: steps[0].Duty, Peer: steps[0].Party}
-		return []hotline.Party{d.Peer}, view.CaseAction{Do: "duty", Duty: d}
+		return []hotline.Party{d.Peer}, words.CaseAction{Do: "duty", Duty: d}
 	}
 	return owing(owed, self)
 }
 
 // owing returns the duty that is due first, and all who owe one of its class.
-func owing(duties []desk.DutyView, self hotline.Party) (parties []hotline.Party, move view.CaseAction) {
+func owing(duties []desk.DutyView, self hotline.Party) (parties []hotline.Party, move words.CaseAction) {
 	if len(duties) == 0 {
 		return nil, move
 	}
@@ -108,7 +108,7 @@ func owing(duties []desk.DutyView, self hotline.Party) (parties []hotline.Party,
 			parties = append(parties, d.Peer)
 		}
 	}
-	return history.SortedParties(parties), view.CaseAction{Do: "duty", Duty: &first}
+	return history.SortedParties(parties), words.CaseAction{Do: "duty", Duty: &first}
 }
 
 func isReportDuty(d desk.DutyView) bool { return slices.Contains(casefile.ReportDuties, d.Class) }

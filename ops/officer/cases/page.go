@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Reader builds, from verified statements, what the screens show: the lists of what waits, the
@@ -29,7 +29,7 @@ import (
 type Reader struct{ *query.Log }
 
 // Case reads a case, with a page of its conversation that leaves out the newest skip statements.
-func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip int) (*view.Case, error) {
+func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip int) (*words.Case, error) {
 	status, err := s.Conn.Status(ctx)
 	if err == nil {
 		err = index.indexNewStatements(ctx, s.Conn)
@@ -51,7 +51,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	past = file.withPhrases(past)
 	index.learn(past.File)
 	s.OwnSeatFirst(status.Duties)
-	c := &view.Case{CaseSummary: summarize(past.File, s.Viewpoint(), DutiesByCase(status.Duties)[id]),
+	c := &words.Case{CaseSummary: summarize(past.File, s.Viewpoint(), DutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
 	reports, err := s.reportsOf(ctx, past, func(*hotline.Statement) bool { return true })
 	if err != nil {
@@ -96,19 +96,19 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 // isDraftOf reports whether a draft belongs on the page of a case. That includes a draft that
 // forwards one of its requests, although such a draft has no case yet, or belongs to our case with
 // the further state.
-func isDraftOf(c *view.Case, h *hotline.Header) bool {
+func isDraftOf(c *words.Case, h *hotline.Header) bool {
 	if h.Case == nil {
 		return h.Re != nil && c.File.Find(*h.Re) != nil
 	}
 	return *h.Case == c.ID || h.Kind == hotline.KindInquiry &&
-		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *h.Case })
+		slices.ContainsFunc(c.Linked, func(l words.LinkedCase) bool { return l.How == "passed-on" && l.ID == *h.Case })
 }
 
 // addTrail reads the cases that are linked to c by a forwarded request, in either direction. It
 // then adds the rows of c's attacks, which combine what all these cases say.
-func (s *Reader) addTrail(ctx context.Context, c *view.Case, past *history.Case, status *desk.StatusView) error {
+func (s *Reader) addTrail(ctx context.Context, c *words.Case, past *history.Case, status *desk.StatusView) error {
 	c.TrailTLP = c.TLP
-	linked := slices.DeleteFunc(slices.Clone(c.Linked), func(l view.LinkedCase) bool {
+	linked := slices.DeleteFunc(slices.Clone(c.Linked), func(l words.LinkedCase) bool {
 		return l.How != "passes-on" && l.How != "passed-on"
 	})
 	read := []*history.Case{past}
@@ -121,13 +121,13 @@ func (s *Reader) addTrail(ctx context.Context, c *view.Case, past *history.Case,
 		c.Trail = append(c.Trail, other.File)
 		c.TrailTLP = hotline.StrictestTLP(c.TrailTLP, other.StrictestLabel())
 	}
-	c.AttackRows = slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !slices.Contains(a.Cases, c.ID) })
+	c.AttackRows = slices.DeleteFunc(s.rowsOf(read, status), func(a words.Attack) bool { return !slices.Contains(a.Cases, c.ID) })
 	return nil
 }
 
 // unwarned returns our open duties to alert, once for each party that has neither an alert nor a
 // draft of one.
-func unwarned(c *view.Case, past *history.Case) (list []desk.DutyView) {
+func unwarned(c *words.Case, past *history.Case) (list []desk.DutyView) {
 	waiting := seq.Without(past.Notified(), compose.WarnedParties(past, c.Drafts)...)
 	for _, d := range c.Owed {
 		assessment := past.File.Find(d.Subject)
@@ -142,27 +142,27 @@ func unwarned(c *view.Case, past *history.Case) (list []desk.DutyView) {
 
 // withDecidingEntries returns the statements on one page of a case, together with those on other
 // pages that decide what to do next.
-func withDecidingEntries(page *view.Conversation, past *history.Case) []*view.Entry {
+func withDecidingEntries(page *words.Conversation, past *history.Case) []*words.Entry {
 	all := slices.Clone(page.Entries)
 	for _, e := range past.Entries {
 		if e.Statement != nil && (history.Decides(e.Kind) || e.ID == past.ID.ID) &&
-			!slices.ContainsFunc(page.Entries, func(x *view.Entry) bool { return x.ID == e.ID }) {
+			!slices.ContainsFunc(page.Entries, func(x *words.Entry) bool { return x.ID == e.ID }) {
 			all = append(all, viewEntry(past, e))
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	slices.SortStableFunc(all, func(a, b *words.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
 	return all
 }
 
-func viewEntry(past *history.Case, e *history.Entry) *view.Entry {
-	return &view.Entry{Statement: e.Statement, Body: e.Body, Record: e.Record, Ours: e.From == past.Self,
+func viewEntry(past *history.Case, e *history.Entry) *words.Entry {
+	return &words.Entry{Statement: e.Statement, Body: e.Body, Record: e.Record, Ours: e.From == past.Self,
 		Retracted: past.Retracted(e)}
 }
 
 // summarizeCaseEntries derives from a case's statements its TLP label, our alerts, what we can
 // retract, and the statement that best describes the event.
-func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.Entry) {
-	var others, lists []*view.Entry
+func summarizeCaseEntries(c *words.Case, self hotline.Party, caseEntries []*words.Entry) {
+	var others, lists []*words.Entry
 	beginnings := c.File.Beginnings(self)
 	for _, e := range caseEntries {
 		if slices.Contains(beginnings, c.File.Find(e.ID)) {
@@ -197,7 +197,7 @@ func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.
 
 // rankByIncidentDetail ranks how well a statement describes the observed event; 0 means that it has
 // no facts. A retracted statement still counts, because exporting it revokes its indicators.
-func rankByIncidentDetail(e *view.Entry) int {
+func rankByIncidentDetail(e *words.Entry) int {
 	f := history.IncidentFactsOf(e.Body)
 	switch {
 	case f == nil:
@@ -213,8 +213,8 @@ func rankByIncidentDetail(e *view.Entry) int {
 }
 
 // countQuestionsIn counts the positions on each question among the entries of a case.
-func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
-	all []*view.Entry) (list []view.Counted, err error) {
+func (s *Reader) countQuestionsIn(ctx context.Context, page *words.Conversation,
+	all []*words.Entry) (list []words.Counted, err error) {
 	var said []hotline.Said
 	for _, e := range all {
 		if k := e.Header.Kind; k == hotline.KindQuestion || k == hotline.KindAcknowledgement ||
@@ -229,7 +229,7 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 			continue
 		}
 		counted = append(counted, e.Statement)
-		x := view.Counted{InboxItem: e.Record.Item, Asks: asks}
+		x := words.Counted{InboxItem: e.Record.Item, Asks: asks}
 		if page.Incomplete || page.Older+page.Newer > 0 {
 			_, _, _, x.Count, err = s.CountQuestion(ctx, e.ID.String())
 		} else {
@@ -246,10 +246,10 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 
 // addNextActions sets what a case needs from our party: acknowledgements and releases first, then
 // the steps, the gravest first, then reports.
-func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.Entry) {
+func (s *Reader) addNextActions(c *words.Case, past *history.Case, all []*words.Entry) {
 	for n := range c.Owed {
 		if d := &c.Owed[n]; d.Class == hotline.DutyAcknowledge {
-			c.Next = append(c.Next, view.CaseAction{Do: "acknowledge", About: d.Subject, Party: d.Peer, Duty: d,
+			c.Next = append(c.Next, words.CaseAction{Do: "acknowledge", About: d.Subject, Party: d.Peer, Duty: d,
 				Allowed: s.MayAcknowledge(d.Seat)})
 		}
 	}
@@ -258,7 +258,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 		if slices.ContainsFunc(c.Drafts, func(x history.Draft) bool { return compose.BelongsToCorrection(&x, d) }) {
 			continue // it is released with its correction
 		}
-		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
+		c.Next = append(c.Next, words.CaseAction{Do: "release", About: d.Statement.ID,
 			Allowed: d.Next() == s.Self.Key.ID()})
 	}
 	v := s.Viewpoint()
@@ -272,35 +272,35 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),
 				DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: x.Duty, Peer: x.Party}}})
 		default:
-			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party, Step: &x})
+			s.suggestNextStatement(c, words.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party, Step: &x})
 		}
 	}
 	for _, q := range c.Questions {
 		if !s.HasAddressee(form.Of(hotline.KindPosition), &q.InboxItem, q.Time) {
 			continue
 		}
-		isOurPosition := func(e *view.Entry) bool {
+		isOurPosition := func(e *words.Entry) bool {
 			return e.Ours && !e.Retracted &&
 				slices.ContainsFunc(q.Count.Positions, func(x hotline.Stand) bool { return x.Statement == e.ID.String() })
 		}
 		if casefile.VoteOn(q.Count, s.Time()).Result == casefile.VoteOpen && !slices.ContainsFunc(all, isOurPosition) {
-			s.suggestNextStatement(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
+			s.suggestNextStatement(c, words.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
 			if c.Movers == nil {
-				c.Movers, c.Move = []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindPosition}
+				c.Movers, c.Move = []hotline.Party{v.Self}, words.CaseAction{Do: "form", Form: hotline.KindPosition}
 			}
 		}
 	}
 	for _, e := range past.Entries {
 		if AwaitsFinding(past, e, s.Time()) {
-			s.suggestNextStatement(c, view.CaseAction{Do: "finding", Form: hotline.KindFinding, About: e.ID, Party: e.From})
+			s.suggestNextStatement(c, words.CaseAction{Do: "finding", Form: hotline.KindFinding, About: e.ID, Party: e.From})
 			if c.Movers == nil {
-				c.Movers, c.Move = []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindFinding}
+				c.Movers, c.Move = []hotline.Party{v.Self}, words.CaseAction{Do: "form", Form: hotline.KindFinding}
 			}
 		}
 	}
 	for n := range c.Owed {
 		if d := &c.Owed[n]; form.For(d.Class) != nil {
-			action := view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
+			action := words.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
 			if e := past.Find(d.Subject); e != nil && e.Statement != nil {
 				action.About = history.ToAnswer(action.Form, e.ID, &e.Statement.Header)
 			}
@@ -314,7 +314,7 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 
 // suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. A duty
 // joins an action with the same form and subject, if there is one.
-func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
+func (s *Reader) suggestNextStatement(c *words.Case, action words.CaseAction) {
 	if slices.ContainsFunc(c.Drafts, func(d history.Draft) bool { return covers(&d.Whole().Header, &action) }) {
 		return
 	}
@@ -332,7 +332,7 @@ func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
 
 // covers reports whether the draft with header h takes an action. An answer or a retraction does
 // so only for its own subject.
-func covers(h *hotline.Header, action *view.CaseAction) bool {
+func covers(h *hotline.Header, action *words.CaseAction) bool {
 	switch {
 	case h.Kind != action.Form:
 		return false
@@ -343,8 +343,8 @@ func covers(h *hotline.Header, action *view.CaseAction) bool {
 }
 
 // offerOptionalForms sets the forms that this officer may use in a case without being obliged to.
-func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
-	newest := func(accepts func(*view.Entry) bool) *view.Entry {
+func (s *Reader) offerOptionalForms(c *words.Case, caseEntries []*words.Entry) {
+	newest := func(accepts func(*words.Entry) bool) *words.Entry {
 		for _, e := range slices.Backward(caseEntries) {
 			if !e.Retracted && accepts(e) {
 				return e
@@ -352,20 +352,20 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 		}
 		return nil
 	}
-	add := func(k hotline.Kind, about *view.Entry) {
+	add := func(k hotline.Kind, about *words.Entry) {
 		f := form.Of(k)
 		if about != nil && s.MaySign(f) && s.HasAddressee(f, &about.Record.Item, c.File.Opening().Time) {
-			c.More = append(c.More, view.CaseAction{Do: "form", Form: k, About: about.ID, Allowed: true})
+			c.More = append(c.More, words.CaseAction{Do: "form", Form: k, About: about.ID, Allowed: true})
 		}
 	}
 	addAboutSubject := func(kinds ...hotline.Kind) {
 		for _, k := range kinds {
-			add(k, newest(func(e *view.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
+			add(k, newest(func(e *words.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
 		}
 	}
 	addAboutSubject(hotline.KindSupplement, hotline.KindProgress)
-	isOurAlert := func(e *view.Entry) bool { return slices.Contains(c.Alerts, e) }
-	lacksFinal := func(e *view.Entry) bool {
+	isOurAlert := func(e *words.Entry) bool { return slices.Contains(c.Alerts, e) }
+	lacksFinal := func(e *words.Entry) bool {
 		return isOurAlert(e) && slices.ContainsFunc(c.Owed, func(d desk.DutyView) bool {
 			return d.Class == hotline.DutyFinal && slices.Contains(e.Header.To, d.Peer)
 		})
@@ -374,14 +374,14 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	if len(c.Retractable) > 0 {
 		add(hotline.KindRetract, c.Retractable[0])
 	}
-	if c.State == view.CaseBelow || c.State == view.CaseRetracted {
+	if c.State == words.CaseBelow || c.State == words.CaseRetracted {
 		addAboutSubject(hotline.KindAssessment)
 	}
-	add(hotline.KindDetection, newest(func(e *view.Entry) bool { return s.Adoptable(e.Statement) }))
+	add(hotline.KindDetection, newest(func(e *words.Entry) bool { return s.Adoptable(e.Statement) }))
 	// Inquiries, assistance requests and consultations take their addressees and case from the
 	// statement that they refer to.
-	shared := subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
-	add(hotline.KindInquiry, subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool {
+	shared := subjectOfCase(c.ID, caseEntries, func(e *words.Entry) bool { return e.Header.Kind.Rules().OpensAck })
+	add(hotline.KindInquiry, subjectOfCase(c.ID, caseEntries, func(e *words.Entry) bool {
 		return e.Header.Kind.Rules().OpensAck && !query.Disowns(&e.Header) // that one would go to another state
 	}))
 	for _, k := range []hotline.Kind{hotline.KindInformation, hotline.KindThirdPartyReport} {
@@ -392,27 +392,29 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	add(hotline.KindAssistanceRequest, shared)
 	add(hotline.KindConsult, shared)
 	for _, k := range []hotline.Kind{hotline.KindEvidence, hotline.KindAdmission} {
-		add(k, subjectOfCase(c.ID, caseEntries, func(e *view.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
+		add(k, subjectOfCase(c.ID, caseEntries, func(e *words.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
 	}
 	addAboutSubject(hotline.KindAssistanceDelivered, hotline.KindFinding)
-	add(hotline.KindPosition, newest(func(e *view.Entry) bool {
-		return slices.ContainsFunc(c.Questions, func(q view.Counted) bool {
+	add(hotline.KindPosition, newest(func(e *words.Entry) bool {
+		return slices.ContainsFunc(c.Questions, func(q words.Counted) bool {
 			return q.ID == e.ID && casefile.VoteOn(q.Count, s.Time()).Result == casefile.VoteOpen
 		})
 	}))
 	addAboutSubject(hotline.KindTally)
 	// Most objections are to the warning, however much was said since.
-	disputable := func(e *view.Entry) bool { return form.CanReferTo(form.Of(hotline.KindDispute), &e.Record.Item, e.Ours) }
+	disputable := func(e *words.Entry) bool {
+		return form.CanReferTo(form.Of(hotline.KindDispute), &e.Record.Item, e.Ours)
+	}
 	add(hotline.KindDispute, cmp.Or(
-		newest(func(e *view.Entry) bool { return disputable(e) && casefile.IsAlert(e.Header.Kind) }),
-		newest(func(e *view.Entry) bool { return disputable(e) && e.Header.Kind != hotline.KindText }),
+		newest(func(e *words.Entry) bool { return disputable(e) && casefile.IsAlert(e.Header.Kind) }),
+		newest(func(e *words.Entry) bool { return disputable(e) && e.Header.Kind != hotline.KindText }),
 		newest(disputable)))
 	add(hotline.KindQuestion, shared)
 	if c.Latest == nil {
 		return
 	}
 	if n := slices.IndexFunc(c.Latest.Late, func(l desk.LateView) bool { return l.Reason == "" }); n >= 0 {
-		add(hotline.KindLateReason, newest(func(e *view.Entry) bool { return e.ID == c.Latest.Late[n].Subject }))
+		add(hotline.KindLateReason, newest(func(e *words.Entry) bool { return e.ID == c.Latest.Late[n].Subject }))
 	}
 }
 
@@ -422,7 +424,7 @@ const maxQuestionsToRead = 30
 
 // QuestionsOpenForVoting returns those of the newest questions on which parties can still take a
 // position, one for each case.
-func (s *Reader) QuestionsOpenForVoting(ctx context.Context, index *Index) ([]*view.Entry, error) {
+func (s *Reader) QuestionsOpenForVoting(ctx context.Context, index *Index) ([]*words.Entry, error) {
 	var indexed []CaseEntry
 	index.mu.Lock()
 	for _, f := range index.files {
@@ -436,7 +438,7 @@ func (s *Reader) QuestionsOpenForVoting(ctx context.Context, index *Index) ([]*v
 	index.mu.Unlock()
 	slices.SortFunc(indexed, func(x, y CaseEntry) int { return cmp.Compare(y.Index, x.Index) })
 	list, err := s.readAndLinkEntries(ctx, new(CaseFile), new(history.Case), indexed[:min(len(indexed), maxQuestionsToRead)])
-	return slices.DeleteFunc(list, func(e *view.Entry) bool {
+	return slices.DeleteFunc(list, func(e *words.Entry) bool {
 		q, ok := e.Body.(*hotline.Question)
 		return !ok || q.Closes <= s.Time()
 	}), err
@@ -445,7 +447,7 @@ func (s *Reader) QuestionsOpenForVoting(ctx context.Context, index *Index) ([]*v
 // InquiryRequestProgress returns the progress of an inquiry's requests, and what our party should
 // do next. st is the inquiry, a reply with outcomes or a confirmation; for any other statement the
 // result is nil.
-func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Statement) (*view.Requests, error) {
+func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Statement) (*words.Requests, error) {
 	id := st.ID
 	if h := &st.Header; len(h.Outcomes) > 0 || h.Confirms != 0 {
 		id = *h.Re
@@ -469,8 +471,8 @@ func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Stateme
 	return s.requestsOf(ctx, q)
 }
 
-func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Requests, error) {
-	r := &view.Requests{Inquiry: q.ID, Parties: q.Progress()}
+func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*words.Requests, error) {
+	r := &words.Requests{Inquiry: q.ID, Parties: q.Progress()}
 	v := s.Viewpoint()
 	for _, x := range q.Case.File.RequestsOf(q.ID, v.Self) {
 		absence := q.Case.File.AbsenceOf(v, x.Asked, q.ID)
@@ -482,8 +484,8 @@ func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Reques
 	if step == nil {
 		return r, err
 	}
-	r.Next = &view.Step{Do: string(step.Do), Party: step.Party, Form: step.Form, About: step.About.ID,
-		Command: view.Command(step)}
+	r.Next = &words.Step{Do: string(step.Do), Party: step.Party, Form: step.Form, About: step.About.ID,
+		Command: words.Command(step)}
 	if step.Do == casefile.ConfirmEnd {
 		r.Next.Do, r.Next.Told = string(casefile.Confirm), true
 	}

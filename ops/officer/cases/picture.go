@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // WeekOf returns the start of the week that contains day, or of the last full week if day is "".
@@ -116,15 +116,15 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 // Pictures returns the newest picture of each party about a week, with our party. Picture is nil
 // for a party without a readable one. A member that cannot send us its counts is not silent, and
 // is left out. Pictures verifies the signature of each statement.
-func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyPicture, error) {
+func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]words.PartyPicture, error) {
 	if err := s.checkSuiteAllowsPicture(); err != nil {
 		return nil, err
 	}
-	list := []view.PartyPicture{{Party: s.Party()}}
+	list := []words.PartyPicture{{Party: s.Party()}}
 	for _, c := range s.AddresseeChoices(hotline.KindPicture, hotline.Actual) {
-		list = append(list, view.PartyPicture{Party: hotline.Party(c.Answer)})
+		list = append(list, words.PartyPicture{Party: hotline.Party(c.Answer)})
 	}
-	at := map[hotline.Party]*view.PartyPicture{}
+	at := map[hotline.Party]*words.PartyPicture{}
 	for i := range list {
 		at[list[i].Party] = &list[i]
 	}
@@ -143,7 +143,7 @@ func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyP
 			of.Sent, of.Picture, of.Unreadable = it.Time, p, ""
 			return true
 		})
-	return slices.DeleteFunc(list, func(x view.PartyPicture) bool {
+	return slices.DeleteFunc(list, func(x words.PartyPicture) bool {
 		return x.Picture == nil && !s.Convention().Carries(hotline.KindPicture, hotline.Actual, x.Party, s.Party())
 	}), err
 }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -26,12 +26,12 @@ const (
 )
 
 // CaseReport returns the report of one case. It shows our internal notes only if notes is set.
-func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*view.Report, error) {
+func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*words.Report, error) {
 	status, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r := &view.Report{Notes: notes}
+	r := &words.Report{Notes: notes}
 	if err := s.addReportCase(ctx, r, new(Index), id); err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) 
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}
-	r.Open = view.Overview{Agenda: *s.Agenda(ctx, status, nil)}
+	r.Open = words.Overview{Agenda: *s.Agenda(ctx, status, nil)}
 	for _, a := range c.AttackRows {
 		for _, row := range listedRows(worklist.RowsOf(&a)) {
 			row.Card = a.Card
@@ -57,21 +57,21 @@ func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) 
 	if err := s.addBusiness(ctx, r, status); err != nil {
 		return nil, err
 	}
-	for _, tasks := range []*[]view.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits} {
+	for _, tasks := range []*[]words.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits} {
 		*tasks = tasksOfCase(c, *tasks)
 	}
-	isOfOtherCase := func(t view.Task) bool { return !belongsTo(c, &t.DutyView) }
+	isOfOtherCase := func(t words.Task) bool { return !belongsTo(c, &t.DutyView) }
 	r.Open.Business, r.Open.OlderBusiness = slices.DeleteFunc(r.Open.Business, isOfOtherCase), nil
 	for i := range r.Open.Alarms {
 		if t := &r.Open.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
-			view.MarkTask(t, c.File)
+			words.MarkTask(t, c.File)
 		}
 	}
 	return r, s.finishReport(ctx, r, status)
 }
 
 // addRestOfFlood adds the other cases of its flood to the report of a case.
-func (s *Reader) addRestOfFlood(ctx context.Context, r *view.Report) error {
+func (s *Reader) addRestOfFlood(ctx context.Context, r *words.Report) error {
 	for _, id := range otherCasesOfFlood(r.Cases[0].Case) {
 		past, err := s.History(ctx, id)
 		if err == nil {
@@ -84,9 +84,9 @@ func (s *Reader) addRestOfFlood(ctx context.Context, r *view.Report) error {
 	return nil
 }
 
-func otherCasesOfFlood(c *view.Case) (ids []hotline.CaseID) {
+func otherCasesOfFlood(c *words.Case) (ids []hotline.CaseID) {
 	for _, a := range c.AttackRows {
-		for _, x := range cmp.Or(a.Card, new(view.AttackCard)).Rows {
+		for _, x := range cmp.Or(a.Card, new(words.AttackCard)).Rows {
 			ids = append(ids, x.ID)
 		}
 	}
@@ -94,11 +94,11 @@ func otherCasesOfFlood(c *view.Case) (ids []hotline.CaseID) {
 }
 
 // listedRows returns the rows that are on the list of what is open.
-func listedRows(rows []view.Attack) []view.Attack {
-	return slices.DeleteFunc(slices.Clone(rows), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil })
+func listedRows(rows []words.Attack) []words.Attack {
+	return slices.DeleteFunc(slices.Clone(rows), func(a words.Attack) bool { return !a.First.GoesOn() && a.Movers == nil })
 }
 
-func (s *Reader) addBusiness(ctx context.Context, r *view.Report, status *desk.StatusView) (err error) {
+func (s *Reader) addBusiness(ctx context.Context, r *words.Report, status *desk.StatusView) (err error) {
 	r.Open.Business, r.Open.OlderBusiness, err = s.Business(ctx, status)
 	if err != nil && fault.IsSingleStatementError(err) {
 		r.Open.Unread = append(r.Open.Unread, err)
@@ -109,9 +109,9 @@ func (s *Reader) addBusiness(ctx context.Context, r *view.Report, status *desk.S
 
 // tasksOfCase returns the tasks of one case, without their statements: the report has the case's
 // own. The drafts of a flood are one task for many cases, so it takes that apart.
-func tasksOfCase(c *view.Case, tasks []view.Task) (own []view.Task) {
+func tasksOfCase(c *words.Case, tasks []words.Task) (own []words.Task) {
 	for _, whole := range tasks {
-		for _, t := range append([]view.Task{whole}, whole.Together...) {
+		for _, t := range append([]words.Task{whole}, whole.Together...) {
 			if belongsTo(c, &t.DutyView) {
 				t.Header, t.Body, t.Together = nil, nil, nil
 				own = append(own, t)
@@ -123,14 +123,14 @@ func tasksOfCase(c *view.Case, tasks []view.Task) (own []view.Task) {
 
 // belongsTo reports whether an item is one of a case, of its flood, or of a request that we have
 // passed on from it.
-func belongsTo(c *view.Case, d *desk.DutyView) bool {
+func belongsTo(c *words.Case, d *desk.DutyView) bool {
 	return d.Case != nil && (*d.Case == c.ID || slices.Contains(otherCasesOfFlood(c), *d.Case) ||
-		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *d.Case }))
+		slices.ContainsFunc(c.Linked, func(l words.LinkedCase) bool { return l.How == "passed-on" && l.ID == *d.Case }))
 }
 
 // narrowToCase leaves in a status only the items of one case. In a flood, one row stands for a
 // party's duties in all cases, so the case's own duties take its place.
-func (s *Reader) narrowToCase(ctx context.Context, r *view.Report, status *desk.StatusView, c *view.Case) error {
+func (s *Reader) narrowToCase(ctx context.Context, r *words.Report, status *desk.StatusView, c *words.Case) error {
 	var items []desk.Item
 	for _, it := range status.Attention.Items {
 		row, own := it.Duty, c.Owed
@@ -179,7 +179,7 @@ func (s *Reader) narrowToCase(ctx context.Context, r *view.Report, status *desk.
 
 // PeriodReport returns the report of the watch since a time: the cases that have moved, or are
 // disputed or late, what was said outside cases, and all that is open now.
-func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error) {
+func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*words.Report, error) {
 	status, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
@@ -189,12 +189,12 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 		return nil, err
 	}
 	o := s.Overview(ctx, status, nil)
-	r := &view.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
+	r := &words.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
 	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, o.Marked)); err != nil {
 		return nil, err
 	}
 	// Only the whole case tells its stage for certain.
-	slices.SortStableFunc(r.Cases, func(a, b view.ReportCase) int {
+	slices.SortStableFunc(r.Cases, func(a, b words.ReportCase) int {
 		return cmp.Or(compareGravity(&a.CaseSummary, &b.CaseSummary), cmp.Compare(b.Changed, a.Changed))
 	})
 	var talk []CaseEntry
@@ -223,7 +223,7 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 // addPeriodCases adds the most important cases to a report, and counts the others. They are those
 // whose attack goes on, and those of the period. It must read them, because no list of statements
 // shows a refusal.
-func (s *Reader) addPeriodCases(ctx context.Context, r *view.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
+func (s *Reader) addPeriodCases(ctx context.Context, r *words.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
 	index := new(Index)
 	live, unread, err := s.liveCases(ctx, index, status)
 	if err != nil {
@@ -266,15 +266,15 @@ func (s *Reader) addPeriodCases(ctx context.Context, r *view.Report, status *des
 			}
 		}
 	}
-	r.Open.Attacks = slices.DeleteFunc(listedRows(rows), func(a view.Attack) bool { return !slices.Contains(shown, a.ID) })
+	r.Open.Attacks = slices.DeleteFunc(listedRows(rows), func(a words.Attack) bool { return !slices.Contains(shown, a.ID) })
 	r.Open.UnreadCases = r.MoreAttacks
 	return nil
 }
 
 // addCaseOfCard adds to a case of a report another case of its card. That one has been read for its
 // row, and is not fetched again.
-func (s *Reader) addCaseOfCard(ctx context.Context, r *view.Report, to *view.ReportCase, past *history.Case) error {
-	c := &view.Case{CaseSummary: summarize(past.File, s.Viewpoint(), nil)}
+func (s *Reader) addCaseOfCard(ctx context.Context, r *words.Report, to *words.ReportCase, past *history.Case) error {
+	c := &words.Case{CaseSummary: summarize(past.File, s.Viewpoint(), nil)}
 	for _, e := range past.Entries {
 		if e.Statement != nil {
 			c.Entries = append(c.Entries, viewEntry(past, e))
@@ -284,22 +284,22 @@ func (s *Reader) addCaseOfCard(ctx context.Context, r *view.Report, to *view.Rep
 	}
 	linkRepliesAndAcks(c.Entries)
 	last, err := s.readLastSaid(ctx, r, c)
-	to.Together = append(to.Together, view.ReportCase{Case: c, Last: last})
+	to.Together = append(to.Together, words.ReportCase{Case: c, Last: last})
 	return err
 }
 
 // weighedCase is a case with the rows of its attacks.
 type weighedCase struct {
-	view.CaseSummary
-	rows      []view.Attack
+	words.CaseSummary
+	rows      []words.Attack
 	gravity   int              // of the gravest
 	standsFor []hotline.CaseID // itself, and the other cases of its card
 }
 
 // weighCases returns some cases in the order by which a report chooses them. It drops one that a
 // card tells, and one that the row of another tells unless it is disputed or late.
-func (s *Reader) weighCases(read []*history.Case, rows []view.Attack, status *desk.StatusView) (list []weighedCase) {
-	v, owed, folded := s.Viewpoint(), DutiesByCase(status.Duties), view.FoldCards(rows)
+func (s *Reader) weighCases(read []*history.Case, rows []words.Attack, status *desk.StatusView) (list []weighedCase) {
+	v, owed, folded := s.Viewpoint(), DutiesByCase(status.Duties), words.FoldCards(rows)
 	for _, past := range read {
 		if len(past.Entries) == 0 {
 			continue
@@ -310,12 +310,12 @@ func (s *Reader) weighCases(read []*history.Case, rows []view.Attack, status *de
 				continue
 			}
 			c.rows, c.gravity = append(c.rows, a), max(c.gravity, a.First.Gravity())
-			for _, x := range cmp.Or(a.Card, new(view.AttackCard)).Rows {
+			for _, x := range cmp.Or(a.Card, new(words.AttackCard)).Rows {
 				c.standsFor, c.gravity = append(c.standsFor, x.ID), max(c.gravity, x.First.Gravity())
 			}
 		}
-		isInCard := slices.ContainsFunc(rows, func(a view.Attack) bool { return a.ID == c.ID && a.Card != nil })
-		isInRow := slices.ContainsFunc(rows, func(a view.Attack) bool { return slices.Contains(a.Cases[1:], c.ID) })
+		isInCard := slices.ContainsFunc(rows, func(a words.Attack) bool { return a.ID == c.ID && a.Card != nil })
+		isInRow := slices.ContainsFunc(rows, func(a words.Attack) bool { return slices.Contains(a.Cases[1:], c.ID) })
 		if c.rows != nil || !isInCard && (!isInRow || c.Marks != nil) {
 			list = append(list, c)
 		}
@@ -328,26 +328,26 @@ func (s *Reader) weighCases(read []*history.Case, rows []view.Attack, status *de
 
 // compareGravity orders cases by status, the open ones first, by precedence, and then those first
 // whose traffic goes on.
-func compareGravity(a, b *view.CaseSummary) int {
-	rank := func(c *view.CaseSummary) int { return slices.Index([]bool{c.State == view.CaseOpen, true}, true) }
+func compareGravity(a, b *words.CaseSummary) int {
+	rank := func(c *words.CaseSummary) int { return slices.Index([]bool{c.State == words.CaseOpen, true}, true) }
 	return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b), cmp.Compare(a.Precedence, b.Precedence),
 		min(1, len(b.Continues))-min(1, len(a.Continues)))
 }
 
 // rankCases returns the cases of some statements and the marked ones, since not all may be read: as
 // in compareGravity, then the marked, then the newest.
-func (s *Reader) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
+func (s *Reader) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []words.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)
 	list := index.List(s.Viewpoint(), CaseFilter{}, status.Duties, len(items)).Cases
 	for _, m := range marked {
-		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == m.ID })
+		i := slices.IndexFunc(list, func(c words.CaseSummary) bool { return c.ID == m.ID })
 		if i < 0 {
-			i, list = len(list), append(list, view.CaseSummary{ID: m.ID, Status: m.Marks[0].Status, Precedence: hotline.Routine})
+			i, list = len(list), append(list, words.CaseSummary{ID: m.ID, Status: m.Marks[0].Status, Precedence: hotline.Routine})
 		}
 		list[i].Marks = m.Marks
 	}
-	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
+	slices.SortStableFunc(list, func(a, b words.CaseSummary) int {
 		return cmp.Or(compareGravity(&a, &b), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
 	})
 	for _, c := range list {
@@ -356,17 +356,17 @@ func (s *Reader) rankCases(items []desk.InboxItem, status *desk.StatusView, mark
 	return ids
 }
 
-func (s *Reader) addReportCase(ctx context.Context, r *view.Report, index *Index, id hotline.CaseID) error {
+func (s *Reader) addReportCase(ctx context.Context, r *words.Report, index *Index, id hotline.CaseID) error {
 	c, err := s.Case(ctx, index, id, 0)
 	if err != nil {
 		return err
 	}
-	x := view.ReportCase{Case: c}
+	x := words.ReportCase{Case: c}
 	for _, a := range c.AttackRows {
 		r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
 	}
 	if v, st, body, err := s.Read(ctx, c.Subject.String()); st != nil {
-		x.Opening = &view.Entry{Statement: st, Body: body, Record: v}
+		x.Opening = &words.Entry{Statement: st, Body: body, Record: v}
 	} else if !fault.IsSingleStatementError(err) {
 		return err
 	}
@@ -391,7 +391,7 @@ func (s *Reader) addReportCase(ctx context.Context, r *view.Report, index *Index
 }
 
 // finishReport adds to a report what follows from its list, and then its label.
-func (s *Reader) finishReport(ctx context.Context, r *view.Report, status *desk.StatusView) error {
+func (s *Reader) finishReport(ctx context.Context, r *words.Report, status *desk.StatusView) error {
 	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
 	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
@@ -404,7 +404,7 @@ func (s *Reader) finishReport(ctx context.Context, r *view.Report, status *desk.
 	}
 	entries := slices.Clone(r.Talk)
 	for _, c := range r.Cases {
-		entries = slices.Concat(entries, c.Entries, c.Last, []*view.Entry{c.Opening, c.Seen})
+		entries = slices.Concat(entries, c.Entries, c.Last, []*words.Entry{c.Opening, c.Seen})
 		for _, other := range c.Together {
 			entries = slices.Concat(entries, other.Entries, other.Last)
 		}
@@ -433,7 +433,7 @@ func (s *Reader) finishReport(ctx context.Context, r *view.Report, status *desk.
 
 // addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as
 // strict as that of each item.
-func (s *Reader) addTasksAndLabels(ctx context.Context, r *view.Report) error {
+func (s *Reader) addTasksAndLabels(ctx context.Context, r *words.Report) error {
 	list, situations := situation.OfReport(r)
 	for _, s := range situations.Situations {
 		r.TLP = hotline.StrictestTLP(r.TLP, s.Label)
@@ -456,12 +456,12 @@ func (s *Reader) addTasksAndLabels(ctx context.Context, r *view.Report) error {
 }
 
 // tightenByTask makes a report's label as strict as that of the statement or draft of a task.
-func (s *Reader) tightenByTask(ctx context.Context, r *view.Report, t *view.Task) error {
+func (s *Reader) tightenByTask(ctx context.Context, r *words.Report, t *words.Task) error {
 	if t.Header == nil {
 		return nil
 	}
 	st := &hotline.Statement{Header: *t.Header}
-	if t.Signer == "" && t.Action != view.SendAgain {
+	if t.Signer == "" && t.Action != words.SendAgain {
 		// The header of a task may lack the label, and never has that of a carried assessment.
 		var err error
 		if _, st, err = s.Conn.Find(ctx, t.Subject.String()); err != nil {

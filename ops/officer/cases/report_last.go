@@ -8,21 +8,21 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
-// readLastSaid returns the entries for [view.ReportCase.Last]. It fetches those that are not on the
+// readLastSaid returns the entries for [words.ReportCase.Last]. It fetches those that are not on the
 // case's page, so that no number of later messages pushes an answer out of a report.
-func (s *Reader) readLastSaid(ctx context.Context, r *view.Report, c *view.Case) (list []*view.Entry, err error) {
+func (s *Reader) readLastSaid(ctx context.Context, r *words.Report, c *words.Case) (list []*words.Entry, err error) {
 	for _, x := range lastSaid(c.File, s.Party()) {
-		if n := slices.IndexFunc(c.Entries, func(e *view.Entry) bool { return e.ID == x.ID }); n >= 0 {
+		if n := slices.IndexFunc(c.Entries, func(e *words.Entry) bool { return e.ID == x.ID }); n >= 0 {
 			list = append(list, c.Entries[n])
 			continue
 		}
 		record, st, body, err := s.Read(ctx, x.ID.String())
 		switch {
 		case st != nil:
-			list = append(list, &view.Entry{Statement: st, Body: body, Record: record, Ours: x.From == s.Party()})
+			list = append(list, &words.Entry{Statement: st, Body: body, Record: record, Ours: x.From == s.Party()})
 		case fault.IsSingleStatementError(err):
 			r.Incomplete = true
 		default:

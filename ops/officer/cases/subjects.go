@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Subject is a statement that a form can be about.
@@ -212,8 +212,8 @@ func keepOldestPerCase(list []Subject) []Subject {
 // case as a whole: the newest standing warning or request that it accepts. The newest statement
 // could be a greeting to a third state. A case without either has its opening instead, and then its
 // newest statement. The result is nil if the form accepts none.
-func subjectOfCase(in hotline.CaseID, entries []*view.Entry, accepts func(*view.Entry) bool) *view.Entry {
-	var opening, newest *view.Entry
+func subjectOfCase(in hotline.CaseID, entries []*words.Entry, accepts func(*words.Entry) bool) *words.Entry {
+	var opening, newest *words.Entry
 	for _, e := range slices.Backward(entries) {
 		switch k := e.Header.Kind; {
 		case e.Retracted || !accepts(e):

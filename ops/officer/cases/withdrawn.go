@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -58,8 +58,8 @@ type WithdrawnReader struct{ recent Recent }
 
 // Read returns the news since the oldest handover that is in force, of at least a day and at most a
 // week. open has the open attacks. If all is nil, Read lists the cases itself.
-func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, open *view.Overview, status *desk.StatusView,
-	f *view.Formatter) Withdrawn {
+func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, open *words.Overview, status *desk.StatusView,
+	f *words.Formatter) Withdrawn {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	since := log.Time() - oneDay
@@ -82,16 +82,16 @@ func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, 
 }
 
 type writer struct {
-	*view.Formatter
+	*words.Formatter
 	self  hotline.Party
 	since hotline.Time
-	open  *view.Overview
+	open  *words.Overview
 }
 
 func (w *writer) isNews(x *casefile.Statement) bool { return x.From != w.self && x.Time >= w.since }
 
 // write words the rows of one case.
-func (w *writer) write(rows []view.Attack) WithdrawnCase {
+func (w *writer) write(rows []words.Attack) WithdrawnCase {
 	a := &rows[0]
 	text := w.AttackText(a, w.self)
 	c := WithdrawnCase{ID: a.ID, Status: a.Status, Title: text.Title, Route: text.Route, Label: knownOrRed(a.TLP)}
@@ -110,7 +110,7 @@ func (w *writer) write(rows []view.Attack) WithdrawnCase {
 }
 
 // retractions returns the newest retractions and corrections by other states, in their order.
-func (w *writer) retractions(rows []view.Attack) (parts []WithdrawnPart) {
+func (w *writer) retractions(rows []words.Attack) (parts []WithdrawnPart) {
 	f := rows[0].File
 	var corrected []*casefile.Statement
 	for _, c := range f.Corrections() {
@@ -144,7 +144,7 @@ func (w *writer) retractions(rows []view.Attack) (parts []WithdrawnPart) {
 
 // takenBack names the values that no longer stand in a case, with the advice that its page gives.
 // Those of each label have their own parts, so that a strict one does not hide the others.
-func (w *writer) takenBack(a *view.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
+func (w *writer) takenBack(a *words.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
 	listings = ListingsWithLists(a.File, listings)
 	for _, label := range []hotline.TLP{hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPRed} {
 		values, concerned := RetractedElsewhere(listings, func(l indicators.Listing) bool {
@@ -171,7 +171,7 @@ func (w *writer) takenBack(a *view.Attack, listings []indicators.Listing) (parts
 
 // reportedEnds tells the attacks that have left the lists only because another state reports their
 // end. Nobody here may have seen their sources yet.
-func (w *writer) reportedEnds(rows []view.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
+func (w *writer) reportedEnds(rows []words.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
 	for _, a := range rows {
 		if a.First.Traffic != casefile.ReportedEnded || !w.isNews(a.First.Last) {
 			continue

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
@@ -97,10 +97,10 @@ func (c *playedCase) check(all *overviews) {
 	c.checkDuties(all.status, report)
 }
 
-func (c *playedCase) checkRetractions(ctx context.Context, page *view.Case, findings map[string]int) {
+func (c *playedCase) checkRetractions(ctx context.Context, page *words.Case, findings map[string]int) {
 	var items []*desk.InboxItem
 	for _, m := range c.moves {
-		i := slices.IndexFunc(page.Entries, func(e *view.Entry) bool { return e.ID == m.ID })
+		i := slices.IndexFunc(page.Entries, func(e *words.Entry) bool { return e.ID == m.ID })
 		if i < 0 {
 			c.Fatalf("the case lacks %s:%s", m.ID.Short(), c.story())
 		}
@@ -175,7 +175,7 @@ func (c *playedCase) inheritsAnswer(q *move) bool {
 	return answered && q == newest
 }
 
-func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
+func (c *playedCase) checkAddresses(ctx context.Context, page *words.Case) {
 	if c.detection == nil {
 		return
 	}
@@ -214,7 +214,7 @@ func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
 
 // checkDuties looks for each open duty of the ledger in the case file, on the desk and in the
 // report.
-func (c *playedCase) checkDuties(status *desk.StatusView, report *view.Report) {
+func (c *playedCase) checkDuties(status *desk.StatusView, report *words.Report) {
 	awaited := map[hotline.Duty]hotline.Duty{hotline.DutyAwait: hotline.DutyAcknowledge, hotline.DutyAwaitReply: hotline.DutyReply,
 		hotline.DutyAwaitSupplement: hotline.DutySupplement, hotline.DutyAwaitProgress: hotline.DutyProgress,
 		hotline.DutyAwaitFinal: hotline.DutyFinal}
@@ -230,7 +230,7 @@ func (c *playedCase) checkDuties(status *desk.StatusView, report *view.Report) {
 			return x.Class == d.Class && x.Subject == d.Subject
 		}), true)
 		c.want(name+" in the report", slices.ContainsFunc(slices.Concat(report.Ours, report.Theirs),
-			func(t view.Task) bool { return t.Class == d.Class }), true)
+			func(t words.Task) bool { return t.Class == d.Class }), true)
 	}
 }
 

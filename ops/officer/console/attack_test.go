@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -101,7 +101,7 @@ func (b *farBrowser) shows(path string, texts ...string) {
 		o := r.Overview(b.Context(), v, nil)
 		o.Attacks, o.UnreadCases, err = r.Attacks(b.Context(), new(cases.Index), v)
 		b.must(err)
-		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
+		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*words.Task) string { return "" })
 	} else {
 		out.WriteString(html.UnescapeString(b.do(path, anyTrips, path).page))
 	}

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -171,7 +171,7 @@ func (c *crisis) checkRow(name, row string, l *notedLine) {
 func (c *crisis) checkReleasedRows(now overview) {
 	rows, _, err := c.operator.Reader().Attacks(c.Context(), new(cases.Index), c.Group.Status())
 	c.must(err)
-	p := &view.Formatter{Book: codebook.Open(codebook.English)}
+	p := &words.Formatter{Book: codebook.Open(codebook.English)}
 	for _, a := range rows {
 		old := p.AttackText(&a, "XA")
 		holders := now.holders(old.Title)

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
 )
@@ -322,7 +322,7 @@ func TestUnsentListInTheBrowser(t *testing.T) {
 		drafter, releaser := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 1, "R1")
 		s := drafter.session()
 		const roomOfLists = 48
-		var other *view.Sent
+		var other *words.Sent
 		for n := range roomOfLists {
 			m, err := s.Composer().Fill(t.Context(), form.Of(hotline.KindInquiry), "",
 				answersOf("to=XA", "releaser=XB-R1", fmt.Sprint("question=Question ", n)))

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -127,7 +127,7 @@ func (b *bed) printStatus(s *officer.Session) string {
 	o := s.Reader().Overview(ctx, v, nil)
 	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(cases.Index), v)
 	b.must(err)
-	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
+	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*words.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/write"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // mobileDesk gives the mobile desk of a convention what the desk knows and shows.
@@ -58,7 +58,7 @@ func (d mobileDesk) Board(book *codebook.Book) mobile.Board {
 	return b
 }
 
-func (d mobileDesk) Card(b *codebook.Book, t *view.Task) mobile.Card {
+func (d mobileDesk) Card(b *codebook.Book, t *words.Task) mobile.Card {
 	return read.MobileCard(d.request(context.Background(), b), d.current.Load(), t)
 }
 
@@ -85,7 +85,7 @@ func (d mobileDesk) Review(ctx context.Context, b *codebook.Book, draft *history
 	return write.MobileReview(d.request(ctx, b), d.current.Load(), draft)
 }
 
-func (d mobileDesk) Formatter(l codebook.Language) *view.Formatter {
+func (d mobileDesk) Formatter(l codebook.Language) *words.Formatter {
 	return (&web.Request{Book: d.console.site.Book(l)}).Formatter()
 }
 
@@ -99,7 +99,7 @@ func (mobileDesk) Escape(html string, l codebook.Language) string {
 	return web.Escape(html, l)
 }
 
-func (d mobileDesk) Acted(ctx context.Context, sent ...*view.Sent) {
+func (d mobileDesk) Acted(ctx context.Context, sent ...*words.Sent) {
 	i := d.current.Load()
 	i.ForgetNotes()
 	i.NoteSigning(sent...)

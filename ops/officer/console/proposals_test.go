@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -30,7 +30,7 @@ func after(t *testing.T, begin func(*play), acts []string, test func(*play)) {
 }
 
 // newest returns the last statement of a kind in a state's case.
-func (p *play) newest(state string, k hotline.Kind) *view.Entry {
+func (p *play) newest(state string, k hotline.Kind) *words.Entry {
 	b := p.desks[state]
 	st, _, err := b.session().Reader().FindCase(p.Context(), b.open(p.cases[state], nil).first("id=write").answers().Get("case"))
 	b.must(err)

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: an alarm shows its author's words at any rank, and says so if it cuts them short.
@@ -84,7 +84,7 @@ func TestWrittenInquiryIsTranslated(t *testing.T) {
 	for _, path := range []string{casePathOf(inquiry), "/acknowledge/hotline/" + inquiry.ID.String()} {
 		b.Browser.Get(path).Has(signed, arabic.Text(key), arabic.Text("console.translation"))
 	}
-	rows := (&view.Formatter{Book: arabic}).Fields().AddBody(&hotline.Inquiry{Questions: []string{signed}}).Rows
+	rows := (&words.Formatter{Book: arabic}).Fields().AddBody(&hotline.Inquiry{Questions: []string{signed}}).Rows
 	if last := rows[len(rows)-1]; last.Value != arabic.Text(key) {
 		t.Errorf("a terminal would show %+v", rows)
 	}
@@ -100,7 +100,7 @@ func TestMissedDeadlineIsHandedOver(t *testing.T) {
 	b.Pass(11 * time.Minute)
 	b.Until(casePathOf(alert), "Missed deadlines")
 	b.Browser.Post(b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Link("/sheet/"))
-	mark := (&view.Formatter{Book: codebook.Open(codebook.English)}).Mark(
+	mark := (&words.Formatter{Book: codebook.Open(codebook.English)}).Mark(
 		history.CaseMark{Kind: history.Missed, Party: "XA", Precedence: hotline.Flash})
 	b.Until("/cases", mark)
 	b.Until("/shift", mark+"</b>", "\n  "+mark)

@@ -15,9 +15,9 @@ import (
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
 	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
-		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../view/*.go",
+		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../words/*.go",
 		"../terminal/*.go", "../situation/*.go", "../report/*.go", "../*.go", "../worklist/*.go",
-		"../prose/*.go", "../business/*.go", "../cases/*.go",
+		"../prose/*.go", "../words/*.go", "../cases/*.go",
 		"../../../cmd/hotline/internal/watch/*.go", "../../../cmd/hotline/internal/viewing/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {

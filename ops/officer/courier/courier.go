@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Courier moves envelopes and sealed files between this machine and our group.
@@ -40,7 +40,7 @@ const maxEnvelopes = 4096
 // or its first digits, limits this to one statement. An older envelope with the same name is
 // replaced: the content is the same.
 func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
-	id, dir string) (list []view.WrittenEnvelope, err error) {
+	id, dir string) (list []words.WrittenEnvelope, err error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return nil, fault.Refuse(fault.CodeFile, "hotline envelope write PARTY DIR needs a directory that exists",
 			"there is no directory %s", dir)
@@ -56,7 +56,7 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 		}
 		path, err := writeEnvelope(dir, f)
 		if err == nil {
-			list = append(list, view.WrittenEnvelope{File: path, To: to, Post: s.envelopeAddress(to), OutgoingView: *v})
+			list = append(list, words.WrittenEnvelope{File: path, To: to, Post: s.envelopeAddress(to), OutgoingView: *v})
 		}
 		return err
 	})
@@ -77,10 +77,10 @@ func (s *Courier) WriteEnvelopes(ctx context.Context, to hotline.Party,
 
 // WaitingFor returns the statements that wait for a party's receipt and may travel in an envelope,
 // the most urgent first. It writes no file.
-func (s *Courier) WaitingFor(ctx context.Context, p hotline.Party) (list []view.WrittenEnvelope, err error) {
+func (s *Courier) WaitingFor(ctx context.Context, p hotline.Party) (list []words.WrittenEnvelope, err error) {
 	err = s.Conn.StreamOutgoingEnvelopes(ctx, &desk.OutgoingRequest{To: p, List: true},
 		func(v *desk.OutgoingView) error {
-			list = append(list, view.WrittenEnvelope{Post: s.envelopeAddress(p), OutgoingView: *v})
+			list = append(list, words.WrittenEnvelope{Post: s.envelopeAddress(p), OutgoingView: *v})
 			return nil
 		})
 	return list, err
@@ -108,7 +108,7 @@ type envelopeSource struct {
 // their senders into the folder named by answers. Each path is a file, or a folder to search. A bad
 // file does not stop the others. files lists the receipt files written.
 func (s *Courier) ReadEnvelopes(ctx context.Context, paths []string,
-	answers string) (list []view.EnvelopeOutcome, files []string, err error) {
+	answers string) (list []words.EnvelopeOutcome, files []string, err error) {
 	opened, err := scanEnvelopeFiles(paths)
 	if err != nil {
 		return nil, nil, err
@@ -252,42 +252,42 @@ func listFilesAt(path string) (names []string, err error) {
 }
 
 // envelopeOutcomes returns the result for the statement, or for each receipt, in one envelope.
-func (s *Courier) envelopeOutcomes(f *envelopeSource) (list []view.EnvelopeOutcome) {
-	o := view.EnvelopeOutcome{File: f.path, Party: f.head.From}
+func (s *Courier) envelopeOutcomes(f *envelopeSource) (list []words.EnvelopeOutcome) {
+	o := words.EnvelopeOutcome{File: f.path, Party: f.head.From}
 	switch {
 	case f.skipped:
-		o.Result, o.Text = view.EnvelopeSkipped, fault.Explain(f.err).Text
+		o.Result, o.Text = words.EnvelopeSkipped, fault.Explain(f.err).Text
 	case f.err != nil:
 		why := fault.Explain(f.err)
-		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.Code(why.Code), why.Text
+		o.Result, o.Code, o.Text = words.EnvelopeRefused, hotline.Code(why.Code), why.Text
 		if why.Effect == fault.Unknown {
-			o.Result = view.EnvelopeUnknown
+			o.Result = words.EnvelopeUnknown
 		}
 	case f.head.To != s.Party():
-		o.Result, o.Party = view.EnvelopeOther, f.head.To
+		o.Result, o.Party = words.EnvelopeOther, f.head.To
 	case f.view == nil:
-		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.CodeBusy,
+		o.Result, o.Code, o.Text = words.EnvelopeRefused, hotline.CodeBusy,
 			"not handed in: the group did not answer before"
 	case f.view.Statement != nil:
-		o.EnvelopeItem, o.Result = *f.view.Statement, view.EnvelopeTaken
+		o.EnvelopeItem, o.Result = *f.view.Statement, words.EnvelopeTaken
 		if o.Code != "" {
-			o.Result = view.EnvelopeRejected
+			o.Result = words.EnvelopeRejected
 		} else if o.Known {
-			o.Result = view.EnvelopeKnown
+			o.Result = words.EnvelopeKnown
 		}
 	default:
 		for _, r := range f.view.Receipted {
-			o.EnvelopeItem, o.Result = r, view.EnvelopeReceipted
+			o.EnvelopeItem, o.Result = r, words.EnvelopeReceipted
 			if r.Code != "" {
-				o.Result = view.EnvelopeRefused
+				o.Result = words.EnvelopeRefused
 			} else if r.Known {
-				o.Result = view.EnvelopeKnown
+				o.Result = words.EnvelopeKnown
 			}
 			list = append(list, o)
 		}
 		return list
 	}
-	return []view.EnvelopeOutcome{o}
+	return []words.EnvelopeOutcome{o}
 }
 
 // writeReceipts writes the receipts of the group for each sender. One sender's unusable key keeps
@@ -323,7 +323,7 @@ const outDir = "out"
 
 // WriteToOutbox writes an envelope with a signed statement for each of its addressees. The
 // statement is kept already, so a failure says how to write the envelopes again.
-func (s *Courier) WriteToOutbox(ctx context.Context, st *hotline.Statement) (files []view.WrittenEnvelope, failed error) {
+func (s *Courier) WriteToOutbox(ctx context.Context, st *hotline.Statement) (files []words.WrittenEnvelope, failed error) {
 	dir := filepath.Join(s.Settings.Home, outDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err

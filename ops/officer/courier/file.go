@@ -26,7 +26,7 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // A file attached to evidence travels separately, encrypted (SPEC §9.9). The officer's machine
@@ -432,8 +432,8 @@ func findSealedFiles(paths []string) (names []string) {
 }
 
 // uploadSealedFile uploads a sealed file that came with the envelopes.
-func (s *Courier) uploadSealedFile(ctx context.Context, path string) view.EnvelopeOutcome {
-	o := view.EnvelopeOutcome{File: path, Result: view.EnvelopeFile}
+func (s *Courier) uploadSealedFile(ctx context.Context, path string) words.EnvelopeOutcome {
+	o := words.EnvelopeOutcome{File: path, Result: words.EnvelopeFile}
 	f, err := os.Open(path)
 	if err == nil {
 		defer f.Close()
@@ -445,7 +445,7 @@ func (s *Courier) uploadSealedFile(ctx context.Context, path string) view.Envelo
 	}
 	if err != nil {
 		why := fault.Explain(err)
-		o.Result, o.Code, o.Text = view.EnvelopeRefused, hotline.Code(why.Code), why.Text
+		o.Result, o.Code, o.Text = words.EnvelopeRefused, hotline.Code(why.Code), why.Text
 	}
 	return o
 }

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // No line leads to or from a party without nodes, so a person must carry each file. Towards such a
@@ -59,10 +59,10 @@ const maxFileTasks = 64
 // Carrying lists the statements of a party without nodes that are still on their way. Each has one
 // task in a list, for all its addressees.
 type Carrying struct {
-	ToGive []view.Task // the file is in this officer's outbox
+	ToGive []words.Task // the file is in this officer's outbox
 	// Awaited holds the others that lack an acknowledgement. Item.Who names the colleague for whom
 	// the file was written, if there is one.
-	Awaited []view.Task
+	Awaited []words.Task
 	More    uint64 // files and waits beyond the limit
 }
 
@@ -83,7 +83,7 @@ func ReadCarrying(ctx context.Context, s *query.Log, peers []desk.PeerView) (c C
 		}
 		for _, w := range slices.Backward(waiting) {
 			x := &w.Statement
-			t := view.Task{Count: 1, ToCarry: true,
+			t := words.Task{Count: 1, ToCarry: true,
 				File: files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID),
 				DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
 					Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}}
@@ -104,8 +104,8 @@ func ReadCarrying(ctx context.Context, s *query.Log, peers []desk.PeerView) (c C
 	return c, nil
 }
 
-func (c *Carrying) add(list *[]view.Task, t view.Task) {
-	switch n := slices.IndexFunc(*list, func(x view.Task) bool { return x.Subject == t.Subject }); {
+func (c *Carrying) add(list *[]words.Task, t words.Task) {
+	switch n := slices.IndexFunc(*list, func(x words.Task) bool { return x.Subject == t.Subject }); {
 	case n >= 0:
 		(*list)[n].AlsoTo = append((*list)[n].AlsoTo, t.Peer)
 	case len(*list) == maxFileTasks:
@@ -145,7 +145,7 @@ func HasNoNodes(p *home.Profile, party hotline.Party) bool {
 }
 
 // Uncarried returns the parties for which a file of a case still waits here.
-func Uncarried(p *home.Profile, c *view.CaseSummary) (parties []hotline.Party) {
+func Uncarried(p *home.Profile, c *words.CaseSummary) (parties []hotline.Party) {
 	for i := range c.Owed {
 		if d := &c.Owed[i]; CommandToCarry(p, d) != "" {
 			parties = append(parties, d.Peer)

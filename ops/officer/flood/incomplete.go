@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // codeIncomplete is the code of an act that has drafted only a part of what its log shows.
@@ -43,7 +43,7 @@ func (p *Plan) InDoubt() []InDoubt {
 	if p.counts == nil {
 		return list
 	}
-	english := &view.Formatter{Book: codebook.Open(codebook.English)}
+	english := &words.Formatter{Book: codebook.Open(codebook.English)}
 	for _, d := range p.counts.aside {
 		x := InDoubt{Kind: d.Name(), Lines: d.Lines, Line: d.Line, Text: prose.OneLine(d.Text)}
 		for _, way := range waysOf(english, d) {

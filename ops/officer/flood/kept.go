@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -166,7 +166,7 @@ func (st *store) removeOld(now time.Time) (err error) {
 }
 
 // Waiting is an act of this officer with requests or lists that are not drafted yet.
-type Waiting = view.UnsentList
+type Waiting = words.UnsentList
 
 // Unsent returns the acts that this machine has not completed, the oldest first. If there are none,
 // it sends no request.

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // The names of the choices, as [officer.Failure.Field] gives them.
@@ -133,7 +133,7 @@ func explainReading(err error) error {
 
 // Describe says what became of the lines of the log. It quotes some, which an attacker may have
 // written.
-func (l *Log) Describe(f *view.Formatter) []string {
+func (l *Log) Describe(f *words.Formatter) []string {
 	texts := []string{f.Text("write.flood-lines", "count", strconv.Itoa(l.Lines), "counted", strconv.Itoa(l.Counted))}
 	if l.First != 0 {
 		texts = append(texts, f.Text("write.flood-period", "first", f.Clock(l.First), "last", f.Clock(l.Last)))
@@ -195,7 +195,7 @@ var (
 
 // Questions returns what the officer must answer before [Prepare]. Read the log again with the
 // answers, which may bring further questions.
-func (l *Log) Questions(f *view.Formatter) (list []Question) {
+func (l *Log) Questions(f *words.Formatter) (list []Question) {
 	for _, d := range l.Doubts {
 		q := Question{Example: quoteLine(f.Book, d.Line, d.Text), Ways: waysOf(f, d),
 			Text: f.Text(doubtTexts[d.Kind]) + " " + f.Text("write.flood-held", "count", strconv.Itoa(d.Lines))}
@@ -210,7 +210,7 @@ func (l *Log) Questions(f *view.Formatter) (list []Question) {
 	return list
 }
 
-func waysOf(f *view.Formatter, d *reading.Doubt) (ways []form.Choice) {
+func waysOf(f *words.Formatter, d *reading.Doubt) (ways []form.Choice) {
 	for _, way := range d.Ways {
 		ways = append(ways, form.Choice{Answer: strings.TrimPrefix(way.Answer, "#! "), Words: describeWay(f, d, way)})
 	}
@@ -220,7 +220,7 @@ func waysOf(f *view.Formatter, d *reading.Doubt) (ways []form.Choice) {
 // hintOfWays tells a script's author how to answer a doubt.
 func hintOfWays(d *reading.Doubt) string {
 	var options []string
-	for _, way := range waysOf(&view.Formatter{Book: codebook.Open(codebook.English)}, d) {
+	for _, way := range waysOf(&words.Formatter{Book: codebook.Open(codebook.English)}, d) {
 		options = append(options, "--"+FieldLines+" "+strict.Shell(way.Answer)+" ("+way.Words+")")
 	}
 	return "give " + strings.Join(options, " or ")
@@ -235,7 +235,7 @@ func typedAnswer(isValid func(string) bool, correction func(string) string) func
 	}
 }
 
-func describeWay(f *view.Formatter, d *reading.Doubt, way reading.Way) string {
+func describeWay(f *words.Formatter, d *reading.Doubt, way reading.Way) string {
 	source := d.Row.Source
 	switch way.Action {
 	case reading.UseUTC:

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // This file helps the officer to choose the period of a log.
@@ -64,7 +64,7 @@ func (l *Log) checkPeriod() error {
 	return fault.SayWrong(field, "flood-backwards", "first", prose.Clock(from), "last", prose.Clock(to))
 }
 
-func (l *Log) describePeriod(f *view.Formatter) string {
+func (l *Log) describePeriod(f *words.Formatter) string {
 	text := codebook.Key("write.flood-whole")
 	if l.reading.HasPeriod() {
 		text = "write.flood-chosen"
@@ -93,7 +93,7 @@ const maxTicks = 6
 
 // Picture returns a picture with at most most bars, or nil if no line counts yet. It shows the
 // period and as much again on each side, so a shorter period gives a finer picture.
-func (l *Log) Picture(f *view.Formatter, most int) *Picture {
+func (l *Log) Picture(f *words.Formatter, most int) *Picture {
 	if l.First == 0 {
 		return nil
 	}

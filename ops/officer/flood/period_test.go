@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func inMarch(t *testing.T, text string) hotline.Time {
@@ -63,7 +63,7 @@ func TestPictureShowsTheBeginning(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := &Log{Flood: counts, reading: Reading{From: End{Time: inMarch(t, "20 18:30")}}}
-	p := l.Picture(&view.Formatter{Book: codebook.Open(codebook.English)}, 60)
+	p := l.Picture(&words.Formatter{Book: codebook.Open(codebook.English)}, 60)
 	bars := p.Bars
 	high := slices.IndexFunc(bars, func(b Bar) bool { return b.Count == 10 })
 	marked := slices.IndexFunc(bars, func(b Bar) bool { return b.InPeriod })

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Plan is a reviewed act that waits for its drafter's signature.
@@ -32,7 +32,7 @@ type Plan struct {
 
 	session  *officer.Session
 	log      *query.Log
-	format   *view.Formatter
+	format   *words.Formatter
 	snapshot *query.Snapshot
 	drafts   []history.Draft // those of the snapshot that have not expired
 	claims   *claims
@@ -58,7 +58,7 @@ type item struct {
 }
 
 // newPlan also returns the context in which to review the plan.
-func newPlan(ctx context.Context, s *officer.Session, f *view.Formatter) (_ context.Context, p *Plan, err error) {
+func newPlan(ctx context.Context, s *officer.Session, f *words.Formatter) (_ context.Context, p *Plan, err error) {
 	p = &Plan{session: s, log: s.Log(), format: f, made: s.Now()}
 	p.log.Expect(ctx, needs.Needs{Status: true, Drafts: true, Networks: true})
 	if ctx, p.snapshot, err = query.TakeSnapshot(ctx, p.log); err != nil {
@@ -80,7 +80,7 @@ func (p *Plan) add(x *item) {
 }
 
 // Resume plans what is left of an act that [Unsent] has named. It needs no log.
-func Resume(ctx context.Context, s *officer.Session, f *view.Formatter, name string) (*Plan, error) {
+func Resume(ctx context.Context, s *officer.Session, f *words.Formatter, name string) (*Plan, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	if !isName(name) {
@@ -178,16 +178,16 @@ func (p *Plan) locate(l *Line, request hotline.ID, drafts []history.Draft, c *hi
 	}
 }
 
-func (p *Plan) placeOfDraft(d *history.Draft) *view.Sent {
+func (p *Plan) placeOfDraft(d *history.Draft) *words.Sent {
 	next := p.log.Directory().Officer(d.Next())
 	if next == nil { // The releaser has left the directory since.
 		next = &hotline.Officer{Name: p.log.Author(codebook.Open(codebook.English), p.log.Party(), d.Next())}
 	}
-	return &view.Sent{Statement: d.Statement, WaitsFor: next}
+	return &words.Sent{Statement: d.Statement, WaitsFor: next}
 }
 
-func placeInLog(e *history.Entry) *view.Sent {
-	return &view.Sent{Statement: e.Statement, Place: &desk.SubmitView{ID: e.ID, Index: e.Index, Time: e.Time, Existing: true}}
+func placeInLog(e *history.Entry) *words.Sent {
+	return &words.Sent{Statement: e.Statement, Place: &desk.SubmitView{ID: e.ID, Index: e.Index, Time: e.Time, Existing: true}}
 }
 
 // currentVersion returns a statement as we have last corrected it, or nil if we have retracted it.

@@ -27,7 +27,7 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // This file decides which state gets which rows, and in which kind of statement.
@@ -52,7 +52,7 @@ var setByState = append([]string{schema.To, schema.Observation, schema.Target, s
 
 // Prepare plans the act for a log, and reviews it. Call it again after each change of the choice.
 // The refusal of a choice or an answer names its field.
-func Prepare(ctx context.Context, s *officer.Session, f *view.Formatter, l *Log, c Choice) (*Plan, error) {
+func Prepare(ctx context.Context, s *officer.Session, f *words.Formatter, l *Log, c Choice) (*Plan, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	status, err := checkChoice(s, l, c)

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Release is the drafts of one act, reviewed for the officer who releases them. All its lines are
@@ -110,7 +110,7 @@ func findTogether(ctx context.Context, log *query.Log, id string) ([]*history.Dr
 // FindRelease reviews the act to which the draft with an id belongs. It reads each list again, and
 // works out its counts and owners. It returns nil if the draft is an ordinary one, or waits for
 // another officer.
-func FindRelease(ctx context.Context, s *officer.Session, f *view.Formatter, id string) (*Release, error) {
+func FindRelease(ctx context.Context, s *officer.Session, f *words.Formatter, id string) (*Release, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	log := s.Log()

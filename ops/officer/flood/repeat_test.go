@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
 )
@@ -39,7 +39,7 @@ type flooded struct {
 	*testing.T
 	drafter, releaser *officer.Session
 	states            map[hotline.Party]*officer.Session
-	format            *view.Formatter
+	format            *words.Formatter
 
 	floods int
 	seen   map[hotline.Party]uint64 // the last entry that wantEachGot has read at each state
@@ -49,7 +49,7 @@ func withFloods(t *testing.T, test func(*flooded)) {
 	long.Test(t, "three real groups")
 	t.Parallel()
 	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
-		b := &flooded{T: t, format: &view.Formatter{Book: codebook.Open(codebook.English)},
+		b := &flooded{T: t, format: &words.Formatter{Book: codebook.Open(codebook.English)},
 			states: map[hotline.Party]*officer.Session{}, seen: map[hotline.Party]uint64{}}
 		open := func(p hotline.Party, post string) *officer.Session {
 			s, err := officer.Open(t.Context(), officer.Options{Home: w.Party(p).Officer(post).Home, Dialer: w.Dialer})

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Send signs the ticked requests and then their lists, and gives them to our group. After an error
@@ -149,7 +149,7 @@ type outgoing struct {
 	statement *hotline.Statement
 }
 
-func submit(ctx context.Context, s *officer.Session, outage *officer.Outage, x outgoing, given officer.Consent) (sent *view.Sent, err error) {
+func submit(ctx context.Context, s *officer.Session, outage *officer.Outage, x outgoing, given officer.Consent) (sent *words.Sent, err error) {
 	err = outage.Try(func() (err error) {
 		if x.act == nil {
 			sent, err = s.Signer().Send(ctx, x.statement.Raw, "")

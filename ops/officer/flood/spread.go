@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/input/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Spread is what an officer needs to choose the least count.
@@ -29,7 +29,7 @@ type Spread struct {
 
 // Spread returns the counts to which the least count of a choice will apply. Calls for one log must
 // not overlap.
-func (l *Log) Spread(ctx context.Context, s *officer.Session, f *view.Formatter, c Choice) (*Spread, error) {
+func (l *Log) Spread(ctx context.Context, s *officer.Session, f *words.Formatter, c Choice) (*Spread, error) {
 	tally, err := l.tally(c.Targets)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ type recount struct {
 
 // laterTally returns the sources that a later round can send, with the counts that it goes by. It
 // returns nil for a first round.
-func (l *Log) laterTally(ctx context.Context, s *officer.Session, f *view.Formatter, c Choice, whole *reading.Tally) (*reading.Tally, error) {
+func (l *Log) laterTally(ctx context.Context, s *officer.Session, f *words.Formatter, c Choice, whole *reading.Tally) (*reading.Tally, error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	chosen, err := l.chosen(c.Targets)

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Table is the review of an act, for its drafter or its releaser. Its texts are in their language.
@@ -78,11 +78,11 @@ type Line struct {
 	RequestWaits, ListWaits bool
 
 	// Send sets these: where the two statements are now, and why one of them is not there.
-	Sent, ListSent *view.Sent
+	Sent, ListSent *words.Sent
 	Err            error
 
 	// found and listFound are the statements that an earlier attempt, or a colleague, has signed.
-	found, listFound *view.Sent
+	found, listFound *words.Sent
 
 	reviews []*officer.SigningReview
 	// undrafted counts the sources that are held back by a waiting request which does not name
@@ -106,7 +106,7 @@ type Later struct {
 
 // Places returns where the request and the list are now, whether Send has signed them or they were
 // signed before. Each is nil if there is none.
-func (l *Line) Places() (request, list *view.Sent) {
+func (l *Line) Places() (request, list *words.Sent) {
 	return cmp.Or(l.Sent, l.found), cmp.Or(l.ListSent, l.listFound)
 }
 
@@ -210,7 +210,7 @@ func joinTargets(targets []string) string {
 }
 
 // Grid returns the texts of the table. After the headings, it has a row for each of Lines.
-func (t *Table) Grid(f *view.Formatter) Grid {
+func (t *Table) Grid(f *words.Formatter) Grid {
 	g := Grid{{f.Text("write.flood-state"), f.Text("write.flood-sources"), f.Label("count"),
 		f.Text("write.flood-networks"), f.Text("write.flood-sent")}}
 	for _, l := range t.Lines {
@@ -284,7 +284,7 @@ func (c *claims) owners(ignored []hotline.Party) *history.Owners {
 	return o
 }
 
-func (c *claims) describe(f *view.Formatter, p hotline.Party) string {
+func (c *claims) describe(f *words.Formatter, p hotline.Party) string {
 	claim := c.of[p]
 	if claim == nil {
 		return ""
@@ -295,7 +295,7 @@ func (c *claims) describe(f *view.Formatter, p hotline.Party) string {
 }
 
 // notes names the states whose lists overlap, are missing or are unread.
-func (c *claims) notes(f *view.Formatter, log *query.Log) (texts []string) {
+func (c *claims) notes(f *words.Formatter, log *query.Log) (texts []string) {
 	var missing, overlapping []hotline.Party
 	for _, choice := range log.AddresseeChoices(hotline.KindInquiry, hotline.Actual) {
 		if p := hotline.Party(choice.Answer); c.of[p] == nil && !slices.Contains(c.unread, p) {
@@ -312,7 +312,7 @@ func (c *claims) notes(f *view.Formatter, log *query.Log) (texts []string) {
 	return appendParties(texts, f, "write.flood-list-unread", c.unread)
 }
 
-func appendParties(texts []string, f *view.Formatter, text codebook.Key, parties []hotline.Party) []string {
+func appendParties(texts []string, f *words.Formatter, text codebook.Key, parties []hotline.Party) []string {
 	if len(parties) == 0 {
 		return texts
 	}
@@ -320,7 +320,7 @@ func appendParties(texts []string, f *view.Formatter, text codebook.Key, parties
 }
 
 // complete adds to a table with its lines what both officers are told.
-func (t *Table) complete(ctx context.Context, f *view.Formatter, log *query.Log, c *claims) {
+func (t *Table) complete(ctx context.Context, f *words.Formatter, log *query.Log, c *claims) {
 	var reviews []*officer.SigningReview
 	var listed, waiting []hotline.Party
 	for _, l := range t.Lines {

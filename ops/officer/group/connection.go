@@ -25,7 +25,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Connection sends requests to our group and checks the form of the replies. The client under it
@@ -379,7 +379,7 @@ func (s *Connection) StatusWithAttention(ctx context.Context) (*desk.StatusView,
 	if v.Rows, err = s.FetchOpenDuties(ctx, v, &desk.DutiesRequest{}); err != nil {
 		return nil, err
 	}
-	v.Attention = view.AttentionFromStatus(v)
+	v.Attention = words.AttentionFromStatus(v)
 	return v, nil
 }
 

@@ -205,7 +205,7 @@ func (s *Profile) KeyNamers(h *hotline.Header) []hotline.Party {
 	return KeyNamers(s.Documents, h)
 }
 
-// SignatureStatus returns view.Verified, or why the signatures of a statement are invalid.
+// SignatureStatus returns words.Verified, or why the signatures of a statement are invalid.
 func (s *Profile) SignatureStatus(st *hotline.Statement) string {
 	return VerificationText(s.Documents, st)
 }

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: only the reply to a call takes a phrase about consultations. It is signed once, in
@@ -21,7 +21,7 @@ func TestAttendanceIsSignedInEnglishAndReadInAnyLanguage(t *testing.T) {
 	answers := func(attendance, words string) form.Answers {
 		return form.Answers{"attendance": {attendance}, "text": {words}, "disposition": {"final"}, "releaser": {"XA-R1"}}
 	}
-	french := &view.Formatter{Book: codebook.Open(codebook.French)}
+	french := &words.Formatter{Book: codebook.Open(codebook.French)}
 	for _, c := range []struct{ attendance, words, signed string }{
 		{"not-take-part", "", line},
 		{"not-take-part", "Нет.", line + "\nНет."},
@@ -33,7 +33,7 @@ func TestAttendanceIsSignedInEnglishAndReadInAnyLanguage(t *testing.T) {
 			t.Errorf("%+v: signed %q", c, got)
 		}
 		rows := french.Fields().AddSaid(new(m.Header()), m.Body).Rows
-		isPhrase := func(r view.Row) bool { return r.Value == french.Text("phrase.not-take-part") }
+		isPhrase := func(r words.Row) bool { return r.Value == french.Text("phrase.not-take-part") }
 		if slices.ContainsFunc(rows, isPhrase) != (c.attendance != "") {
 			t.Errorf("%+v: shown as %+v", c, rows)
 		}

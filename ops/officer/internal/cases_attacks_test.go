@@ -13,12 +13,12 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // rows returns each row of the attacks as "VICTIM<OTHER: MOVERS MOVE", with a "+" for each case
 // that has joined it.
-func (d *memoryDesk) rows(index *cases.Index) (string, []view.Attack) {
+func (d *memoryDesk) rows(index *cases.Index) (string, []words.Attack) {
 	d.Helper()
 	list, _, err := d.session.Reader().Attacks(d.Context(), index, &d.status)
 	d.must(err)
@@ -29,7 +29,7 @@ func (d *memoryDesk) rows(index *cases.Index) (string, []view.Attack) {
 	return strings.Join(rows, ", "), list
 }
 
-func (d *memoryDesk) expectRows(want string) []view.Attack {
+func (d *memoryDesk) expectRows(want string) []words.Attack {
 	d.Helper()
 	got, list := d.rows(new(cases.Index))
 	if got != want {
@@ -94,8 +94,8 @@ func TestTaskHasTheLabelOfItsWrongValues(t *testing.T) {
 	d := newMemoryDesk(t)
 	report := d.receiveReport(trafficFrom(firstSource, secondSource), withLabel(hotline.TLPRed))
 	d.correctReport(report, firstSource, hotline.TLPRed)
-	task := view.Task{DutyView: desk.DutyView{Subject: report.ID}}
-	view.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
+	task := words.Task{DutyView: desk.DutyView{Subject: report.ID}}
+	words.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
 	if task.Wrong == nil || task.TLP() != hotline.TLPRed {
 		t.Errorf("%q under %v", task.Wrong, task.TLP())
 	}
@@ -260,7 +260,7 @@ func TestAddedSourceIsProposedForTheTrail(t *testing.T) {
 		d.addSource(received, c.source, withLabel(c.label))
 		page, err := d.session.Reader().Case(t.Context(), new(cases.Index), *received.InCase(), 0)
 		d.must(err)
-		if slices.ContainsFunc(page.Next, func(a view.CaseAction) bool { return a.Do == "pass-sources" && a.Party == "XC" }) != c.want {
+		if slices.ContainsFunc(page.Next, func(a words.CaseAction) bool { return a.Do == "pass-sources" && a.Party == "XC" }) != c.want {
 			t.Errorf("%+v: proposed are %+v", c, page.Next)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // askTogether opens a case with each state, in one act.
@@ -32,7 +32,7 @@ func (d *memoryDesk) statusText() string {
 	_, rows := d.rows(new(cases.Index))
 	var out strings.Builder
 	sheet := terminal.NewSheet(&out, inEnglish().Book)
-	sheet.WriteAttacks(&view.Overview{Attacks: rows}, &d.status, func(*view.Task) string { return "" })
+	sheet.WriteAttacks(&words.Overview{Attacks: rows}, &d.status, func(*words.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 
@@ -53,7 +53,7 @@ func TestRequestsOfOneActAreOneCard(t *testing.T) {
 	d.tell(flood[0], hotline.TrafficEnded, withLabel(hotline.TLPRed))
 	d.answer(flood[1], hotline.ResultRefused)
 	d.onlyLive(other, flood[1])
-	rows := view.FoldCards(d.expectRows("XA<XC: [XA] decide, XA<XB: [XB] stop"))
+	rows := words.FoldCards(d.expectRows("XA<XC: [XA] decide, XA<XB: [XB] stop"))
 	if card := rows[0].Card; card == nil || len(card.Rows) != 2 || card.Incomplete || rows[0].TLP != hotline.TLPRed || rows[1].Card != nil {
 		t.Fatalf("the rows are %+v", rows)
 	}
@@ -100,7 +100,7 @@ func TestLargeCardLeavesRoomAndSaysWhatItLacks(t *testing.T) {
 	}
 	d.onlyLive(append([]*hotline.Statement{other}, d.askTogether(states...)[:128]...)...)
 	_, all := d.rows(new(cases.Index))
-	rows := view.FoldCards(all)
+	rows := words.FoldCards(all)
 	if len(rows) != 2 || rows[0].Card == nil || !rows[0].Card.Incomplete || rows[1].ID != *other.InCase() {
 		t.Fatalf("%d entries", len(rows))
 	}
@@ -116,7 +116,7 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	_, rows := d.rows(new(cases.Index))
 	d.wantMatch(d.statusText(), inLineOf("XB", inEnglish().Text("situation.due-first")))
 	for step, want := range map[desk.Step]bool{desk.StepWait: true, desk.StepTelephone: false} {
-		if got := rows[0].Card.Holds(&view.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
+		if got := rows[0].Card.Holds(&words.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
 			t.Errorf("step %s is held: %t", step, got)
 		}
 	}
@@ -134,16 +134,16 @@ func TestSampleNamesItsList(t *testing.T) {
 	foreign.From = "XC"
 	for name, c := range map[string]struct {
 		later []casefile.Statement
-		want  []view.Sample
+		want  []words.Sample
 	}{
-		"with its list": {[]casefile.Statement{theirs}, []view.Sample{{Of: request.ID, List: theirs.ID, Shown: 1, Total: 100,
+		"with its list": {[]casefile.Statement{theirs}, []words.Sample{{Of: request.ID, List: theirs.ID, Shown: 1, Total: 100,
 			LastSeen: hotlinetest.Epoch}}},
 		"another's list":      {[]casefile.Statement{foreign}, nil},
 		"a retracted list":    {[]casefile.Statement{theirs, theirs.RetractionAt(1)}, nil},
 		"a retracted request": {[]casefile.Statement{theirs, request.RetractionAt(1)}, nil},
 	} {
 		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, slices.Insert(c.later, 0, request))
-		if got := view.SamplesIn(f); !slices.Equal(got, c.want) {
+		if got := words.SamplesIn(f); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -157,7 +157,7 @@ func TestListIsNoNewerMessage(t *testing.T) {
 	list := casefile.Statement{ID: hotline.ID{3}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", To: request.To, Body: listBody}
 	for want, statements := range map[string][]casefile.Statement{"": {request, list}, "from XA": {request, text, list}} {
 		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, statements)
-		got := strings.Join(inEnglish().AttackText(&view.Attack{First: f.Attacks()[0]}, "XA").StepTexts, " ")
+		got := strings.Join(inEnglish().AttackText(&words.Attack{First: f.Attacks()[0]}, "XA").StepTexts, " ")
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("the remarks are %q, want %q", got, want)
 		}
@@ -202,9 +202,9 @@ func TestLaterRoundJoinsItsFlood(t *testing.T) {
 				d.tell(first, hotline.TrafficEnded)
 			}
 			d.onlyLive(later...)
-			hasBoth := func(a view.Attack) bool {
+			hasBoth := func(a words.Attack) bool {
 				holds := func(st *hotline.Statement) bool {
-					return slices.ContainsFunc(a.Card.Rows, func(x view.Attack) bool { return x.ID == *st.InCase() })
+					return slices.ContainsFunc(a.Card.Rows, func(x words.Attack) bool { return x.ID == *st.InCase() })
 				}
 				return a.Card != nil && holds(first) && holds(later[0]) && !a.Card.Incomplete
 			}

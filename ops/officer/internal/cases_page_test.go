@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // warn logs our warning to a party. All are in one case.
@@ -31,7 +31,7 @@ func (d *memoryDesk) owe(st *hotline.Statement, classes ...hotline.Duty) {
 	}
 }
 
-func (d *memoryDesk) pageOf(st *hotline.Statement) *view.Case {
+func (d *memoryDesk) pageOf(st *hotline.Statement) *words.Case {
 	d.Helper()
 	page, err := d.session.Reader().Case(d.Context(), new(cases.Index), *st.InCase(), 0)
 	d.must(err)
@@ -39,7 +39,7 @@ func (d *memoryDesk) pageOf(st *hotline.Statement) *view.Case {
 }
 
 // subjectOf returns what the first action with a form is about, or zero.
-func subjectOf(actions []view.CaseAction, k hotline.Kind) hotline.ID {
+func subjectOf(actions []words.CaseAction, k hotline.Kind) hotline.ID {
 	for _, a := range actions {
 		if a.Form == k {
 			return a.About

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
@@ -47,7 +47,7 @@ func newTwelveParties(t *testing.T) func(*testing.T) *memoryDesk {
 }
 
 // parts returns the English brief and record of a report, without their markup.
-func (d *memoryDesk) parts(r *view.Report, err error) (brief, record string) {
+func (d *memoryDesk) parts(r *words.Report, err error) (brief, record string) {
 	d.Helper()
 	d.must(err)
 	var page strings.Builder

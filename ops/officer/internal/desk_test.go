@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 )
@@ -221,4 +221,4 @@ func (d *memoryDesk) passOn() (received, onward *hotline.Statement) {
 	return received, d.say("XA", "XC", hotline.KindInquiry, inquiryAbout(firstSource), toStop, hotlinetest.Re(received.ID))
 }
 
-func inEnglish() *view.Formatter { return &view.Formatter{Book: codebook.Open(codebook.English)} }
+func inEnglish() *words.Formatter { return &words.Formatter{Book: codebook.Open(codebook.English)} }

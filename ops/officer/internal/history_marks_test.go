@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: a dispute marks its case until its author retracts it, and a missed deadline for good.
@@ -42,7 +42,7 @@ func TestMarks(t *testing.T) {
 		"they are overdue": {owed: overdue(hotline.DutyAwait), want: []string{"FLASH deadline missed by XB"}},
 		"undelivered":      {owed: overdue(hotline.DutyDeliver)},
 	} {
-		p := &view.Formatter{Book: codebook.Open(codebook.English)}
+		p := &words.Formatter{Book: codebook.Open(codebook.English)}
 		if got := p.Marks(history.Marks("XA", cmp.Or(history.FilesOf(c.statements...)[*in], new(casefile.File)), c.owed)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: one party's notices for the whole internet push out no other party's notice. An officer
@@ -36,8 +36,8 @@ func TestNoticesOfOnePartyHideNoOther(t *testing.T) {
 	late := add("XB", began+1, hotline.TLPAmber, "203.0.113.0/28")
 
 	b := codebook.Open(codebook.English)
-	remarks := view.NoticeRemarks(&view.Formatter{Book: b}, &a, hotline.TLPAmber)
-	n := slices.IndexFunc(remarks, func(r view.NoticeRemark) bool { return r.Notice == late })
+	remarks := words.NoticeRemarks(&words.Formatter{Book: b}, &a, hotline.TLPAmber)
+	n := slices.IndexFunc(remarks, func(r words.NoticeRemark) bool { return r.Notice == late })
 	if n < 0 || len(remarks) != 4 || !strings.Contains(remarks[3].Text, "18") {
 		t.Fatalf("want three notices with that of XB, and the count of the rest: %+v", remarks)
 	}

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -79,7 +79,7 @@ func (x *scene) review(t *testing.T) *review.Review {
 			t.Fatal(err)
 		}
 	}
-	return review.Of(&view.Formatter{Book: codebook.Open(codebook.English)}, &x.signer, x.Part)
+	return review.Of(&words.Formatter{Book: codebook.Open(codebook.English)}, &x.signer, x.Part)
 }
 
 // toldInConfidence has XB name an indicator to XA alone.

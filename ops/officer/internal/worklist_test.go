@@ -6,25 +6,24 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/business"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // Promise: the answers to one flood are one alarm, and push no other FLASH down. A warning in one
 // of the flood's cases is no answer.
 func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
-	flood := new(view.AttackCard)
-	var attacks []view.Attack
-	var agenda view.Agenda
+	flood := new(words.AttackCard)
+	var attacks []words.Attack
+	var agenda words.Agenda
 	ring := func(from hotline.Party, kind hotline.Kind, in hotline.CaseID) {
-		agenda.Alarms = append(agenda.Alarms, view.Task{Header: &hotline.Header{Kind: kind}, Body: new(hotline.Words),
+		agenda.Alarms = append(agenda.Alarms, words.Task{Header: &hotline.Header{Kind: kind}, Body: new(hotline.Words),
 			DutyView: desk.DutyView{Class: hotline.DutyAcknowledge, Peer: from, Case: &in, Status: hotline.Actual,
 				Precedence: hotline.Flash}})
 	}
 	for n, state := range []hotline.Party{"XB", "XC", "XD", "XE", "XF"} {
 		in := hotline.CaseID{Party: "XA", ID: hotline.ID{byte(n)}}
-		attacks = append(attacks, view.Attack{Card: flood})
+		attacks = append(attacks, words.Attack{Card: flood})
 		attacks[n].ID = in
 		ring(state, hotline.KindReply, in)
 	}
@@ -49,19 +48,19 @@ func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
 // remains, and without what depends on the stricter statements.
 func TestTaskUpToALabel(t *testing.T) {
 	const red, amber, green = hotline.TLPRed, hotline.TLPAmber, hotline.TLPGreen
-	labelled := func(label hotline.TLP) view.Task { return view.Task{Header: &hotline.Header{TLP: label}} }
+	labelled := func(label hotline.TLP) words.Task { return words.Task{Header: &hotline.Header{TLP: label}} }
 	correction, flood, carrier := labelled(green), labelled(green), labelled(green)
-	correction.Parts = []view.Task{labelled(red)}
-	flood.Together = []view.Task{labelled(red)}
+	correction.Parts = []words.Task{labelled(red)}
+	flood.Together = []words.Task{labelled(red)}
 	carrier.Quoted = red
-	for name, task := range map[string]view.Task{"correction": correction, "flood": flood, "automatic alert": carrier} {
+	for name, task := range map[string]words.Task{"correction": correction, "flood": flood, "automatic alert": carrier} {
 		if part, _ := worklist.TaskUpTo(&task, amber); part != nil {
 			t.Errorf("a %s with a stricter part remains", name)
 		}
 	}
 	asked := carrier
-	asked.Business = &business.BusinessRow{Count: new(hotline.Count),
-		Answers: []business.BusinessAnswer{{Party: "XB", Label: red}, {Party: "XC", Label: amber}}}
+	asked.Business = &words.BusinessRow{Count: new(hotline.Count),
+		Answers: []words.BusinessAnswer{{Party: "XB", Label: red}, {Party: "XC", Label: amber}}}
 	part, isWhole := worklist.TaskUpTo(&asked, amber)
 	if isWhole || part.TLP() != amber || part.Business.Count != nil || len(part.Business.Answers) != 1 {
 		t.Errorf("up to AMBER: %+v, whole: %t", part.Business, isWhole)

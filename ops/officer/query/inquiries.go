@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Inquiry is an inquiry with the history of its case.
@@ -132,9 +132,9 @@ const MaxRequestSteps = 8
 
 // LinkedCases returns the cases that an inquiry ties to c: the one that c passes on or adopts, and
 // those that pass on or adopt an inquiry in c.
-func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []view.LinkedCase, err error) {
+func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []words.LinkedCase, err error) {
 	add := func(how string, it *desk.InboxItem, parties ...hotline.Party) {
-		list = append(list, view.LinkedCase{ID: *it.Case, How: how, Parties: parties})
+		list = append(list, words.LinkedCase{ID: *it.Case, How: how, Parties: parties})
 	}
 	if origin := c.Origin(); origin != nil {
 		if v, _, err := s.Conn.Find(ctx, origin.String()); err == nil && v.Item.Case != nil {

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/kept"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // This file compares what the desk has kept with what the nodes hold. One list of the log usually
@@ -79,7 +79,7 @@ func listOfKept(list []*kept.Record) *desk.InboxRequest {
 // Lost returns the statements and drafts of this desk that the nodes have lost, the oldest first.
 // It forgets those whose receipts it sees. After an error, as when no node is current, the result
 // holds what was found lost before, and there may be more.
-func (s *Log) Lost(ctx context.Context) (lost []view.Lost, _ error) {
+func (s *Log) Lost(ctx context.Context) (lost []words.Lost, _ error) {
 	list, damaged := s.keptRecords()
 	if len(list) == 0 {
 		return nil, damaged
@@ -98,7 +98,7 @@ func (s *Log) Lost(ctx context.Context) (lost []view.Lost, _ error) {
 			other := &x.Statement.Header
 			return other.Kind == hotline.KindRetract && other.Re != nil && *other.Re == st.ID
 		}
-		lost = append(lost, view.Lost{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Case: st.InCase(),
+		lost = append(lost, words.Lost{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, Case: st.InCase(),
 			To: r.Awaited(), Issued: h.Issued, Found: r.Lost, Draft: r.IsDraft(), Header: h,
 			Retracted: slices.ContainsFunc(list, retracts)})
 	}

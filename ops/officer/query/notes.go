@@ -8,39 +8,39 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Notebook returns the owner and the notes of a case. It is empty for an officer who may not read
 // notes, and at a node that is too old to hold any.
-func (s *Log) Notebook(ctx context.Context, id hotline.CaseID) (view.Notebook, error) {
+func (s *Log) Notebook(ctx context.Context, id hotline.CaseID) (words.Notebook, error) {
 	list, err := s.Notebooks(ctx, &desk.NotesRequest{Case: &id})
 	if len(list) == 0 {
-		return view.Notebook{Case: id}, err
+		return words.Notebook{Case: id}, err
 	}
 	return list[0], err
 }
 
 // NotebookOf is like Notebook for the case of a statement, which is named as in Needs.Notes.
-func (s *Log) NotebookOf(ctx context.Context, statementID string) (view.Notebook, error) {
+func (s *Log) NotebookOf(ctx context.Context, statementID string) (words.Notebook, error) {
 	if form.CheckID(statementID) != nil {
-		return view.Notebook{}, nil
+		return words.Notebook{}, nil
 	}
 	list, err := s.Notebooks(ctx, &desk.NotesRequest{ID: form.StripPartyPrefix(statementID)})
 	if len(list) == 0 {
-		return view.Notebook{}, err
+		return words.Notebook{}, err
 	}
 	return list[0], err
 }
 
 // NewestNotes returns all notebooks, the one with the newest note first. The first few dozen have
 // their newest text.
-func (s *Log) NewestNotes(ctx context.Context) ([]view.Notebook, error) {
+func (s *Log) NewestNotes(ctx context.Context) ([]words.Notebook, error) {
 	return s.Notebooks(ctx, &desk.NotesRequest{Newest: true})
 }
 
 // Notebooks returns what r asks for.
-func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []view.Notebook, err error) {
+func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []words.Notebook, err error) {
 	if !s.MayKeepNotes() {
 		return nil, nil
 	}
@@ -62,13 +62,13 @@ func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []view.
 }
 
 // NotebookWithoutNotes returns the owner, the call and the number of notes in v.
-func NotebookWithoutNotes(v *desk.NotebookView) view.Notebook {
-	return view.Notebook{Case: v.Case, Owner: v.Owner, Call: v.Call, Count: int(v.Count)}
+func NotebookWithoutNotes(v *desk.NotebookView) words.Notebook {
+	return words.Notebook{Case: v.Case, Owner: v.Owner, Call: v.Call, Count: int(v.Count)}
 }
 
 // readNote checks the signature and the text of the note that follows those in b.
-func (s *Log) readNote(b *view.Notebook, v *desk.NoteView) view.Note {
-	x := view.Note{By: v.By, At: v.At, Unread: view.NotOpened, Unproven: true}
+func (s *Log) readNote(b *words.Notebook, v *desk.NoteView) words.Note {
+	x := words.Note{By: v.By, At: v.At, Unread: words.NotOpened, Unproven: true}
 	n, err := hotline.ParseCaseNote(v.Raw)
 	if err != nil || n.Case != b.Case {
 		return x
@@ -77,14 +77,14 @@ func (s *Log) readNote(b *view.Notebook, v *desk.NoteView) view.Note {
 	if key, o := home.FindKey(s.Documents, s.Party(), n.Author); o != nil && n.Verify(key) == nil {
 		x.By, x.Unproven = o.Name, false
 	}
-	x.Withdraws = slices.ContainsFunc(b.Notes, func(y view.Note) bool {
+	x.Withdraws = slices.ContainsFunc(b.Notes, func(y words.Note) bool {
 		return n.Act == hotline.NoteEndsCall && y.ID == n.Call && y.By == x.By
 	})
 	switch {
 	case n.Sealed == nil:
 		x.Unread = ""
 	case v.Destroyed:
-		x.Unread = view.KeyDestroyed
+		x.Unread = words.KeyDestroyed
 	case len(v.Blind) == 32:
 		if x.Text, err = n.Disclose([32]byte(v.Blind), v.Text); err == nil {
 			x.Unread = ""

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // mostRequests limits the sentences about requests in an account.
@@ -20,7 +20,7 @@ const mostRequests = 2
 
 // account tells a case in three paragraphs: what was attacked, whether it goes on, and who must
 // act. But for a title or a proposal, it uses only codes, so it is in the reader's language.
-func (p *page) account(c *view.ReportCase) []paragraph {
+func (p *page) account(c *words.ReportCase) []paragraph {
 	f := c.File
 	if f == nil || f.Opening() == nil {
 		return nil
@@ -28,7 +28,7 @@ func (p *page) account(c *view.ReportCase) []paragraph {
 	facts := p.newestFacts(f)
 	course, others := p.course(c)
 	move, stage := p.nextMove(c), ""
-	if c.State != view.CaseOpen {
+	if c.State != words.CaseOpen {
 		stage = p.Text(stateNames[c.State] + "-means")
 	}
 	return slices.DeleteFunc([]paragraph{{p.target(c, facts), p.beginning(c, facts)}, {course, others},
@@ -108,7 +108,7 @@ func (p *page) tell(key codebook.Key, x *casefile.Statement, args ...string) str
 // unbroken keeps a time on one line. In Arabic, the halves of a broken date read as another date.
 var unbroken = strings.NewReplacer("-", "\u2011", " ", "\u00a0")
 
-func (p *page) beginning(c *view.ReportCase, facts *hotline.Facts) string {
+func (p *page) beginning(c *words.ReportCase, facts *hotline.Facts) string {
 	f := c.File
 	var first *casefile.Statement
 	var warned []hotline.Party
@@ -177,7 +177,7 @@ func codeOf(field, name string) uint8 { return uint8(slices.Index(hotline.FactCo
 
 // target says what was attacked: the sectors, or else the title of the case. Of a vote it gives
 // the verdict.
-func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
+func (p *page) target(c *words.ReportCase, facts *hotline.Facts) string {
 	if verdict := p.voteLead(c); verdict != "" && p.report.Since == 0 { // the whole question follows
 		return verdict
 	}
@@ -308,7 +308,7 @@ func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Res
 
 // course says how each attack of a case stands, from the rows that every list shows. A victim's
 // word leads, since no report outweighs it. A report leads only while no victim has spoken.
-func (p *page) course(c *view.ReportCase) (lead, rest string) {
+func (p *page) course(c *words.ReportCase) (lead, rest string) {
 	rows := c.AttackRows
 	if p.report.Since != 0 && c.Rows != nil {
 		rows = c.Rows // those also know the other cases of the period
@@ -336,7 +336,7 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 
 // stands words the row of an attack. It names both ends, because the traffic from another state
 // may stand otherwise.
-func (p *page) stands(a *view.Attack, text *view.AttackText) string {
+func (p *page) stands(a *words.Attack, text *words.AttackText) string {
 	if w := text.Word; w != nil && w.Known() {
 		return p.tell(codebook.Key("report.now-"+w.Says.String()), w.Word, "parties", text.From)
 	}
@@ -349,7 +349,7 @@ func (p *page) stands(a *view.Attack, text *view.AttackText) string {
 
 // silence says that the victims of a row have not said whether the traffic has ended, or that their
 // word cannot be read. Otherwise it returns "".
-func (p *page) silence(a *view.Attack) string {
+func (p *page) silence(a *words.Attack) string {
 	x := &a.First
 	hasSpoken := slices.ContainsFunc(a.Words, func(w casefile.Attack) bool { return w.Victim == x.Victim && w.Says != 0 })
 	switch {
@@ -408,7 +408,7 @@ func unlessRepeated(f *casefile.File, fact func(*casefile.Statement) string) fun
 }
 
 // passedOn names the states to which we have passed on a request of the case, with their answer.
-func (p *page) passedOn(c *view.ReportCase) string {
+func (p *page) passedOn(c *words.ReportCase) string {
 	var to []hotline.Party
 	for _, l := range c.Linked {
 		if l.How == "passed-on" {
@@ -426,10 +426,10 @@ func (p *page) passedOn(c *view.ReportCase) string {
 }
 
 // nextMove says who must act next, and how.
-func (p *page) nextMove(c *view.ReportCase) string {
+func (p *page) nextMove(c *words.ReportCase) string {
 	standing := p.Standing(c.Case, p.report.Party)
 	switch {
-	case c.State != view.CaseOpen:
+	case c.State != words.CaseOpen:
 		return ""
 	case len(c.Uncarried) > 0 && !standing.Ours:
 		return p.Text("report.move-uncarried", "parties", p.PartyNames(c.Uncarried))

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timeline"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // withoutReceipt lists the stages in which nothing shows that a statement has arrived.
@@ -15,7 +15,7 @@ var withoutReceipt = []desk.Stage{desk.StageTendered, desk.StageHanded, desk.Sta
 
 // MarkDeliveries adds to a timeline what only our group knows: which of our statements were
 // rejected, and which of our warnings have no receipt.
-func MarkDeliveries(t *timeline.Timeline, entries []*view.Entry) {
+func MarkDeliveries(t *timeline.Timeline, entries []*words.Entry) {
 	for _, e := range entries {
 		if !e.Ours || e.Record == nil {
 			continue
@@ -34,7 +34,7 @@ func MarkDeliveries(t *timeline.Timeline, entries []*view.Entry) {
 
 // unreached returns the addressees that have accepted none of our warnings, and those of them that
 // have rejected none either.
-func unreached(entries []*view.Entry) (all, silent []hotline.Party) {
+func unreached(entries []*words.Entry) (all, silent []hotline.Party) {
 	var reached, rejecting []hotline.Party
 	for _, e := range entries {
 		if !e.Ours || e.Record == nil || !casefile.IsAlert(e.Header.Kind) {

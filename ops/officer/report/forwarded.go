@@ -7,13 +7,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // forwarded returns the statements of a case that admissions have passed on to us as an adviser.
 // They are not in our log, so each has the time that its author gave it.
-func (p *page) forwarded(c *view.ReportCase) exchange {
-	byID := map[hotline.ID]*view.Entry{}
+func (p *page) forwarded(c *words.ReportCase) exchange {
+	byID := map[hotline.ID]*words.Entry{}
 	for _, e := range entriesOf(c) {
 		a, ok := e.Body.(*hotline.Admission)
 		if !ok || a.Adviser != p.report.Party {
@@ -23,11 +23,11 @@ func (p *page) forwarded(c *view.ReportCase) exchange {
 			// A later admission repeats a statement only to show more of it.
 			if st, body, err := x.Open(); err == nil {
 				record := &desk.ShowView{Item: desk.InboxItem{Time: st.Header.Issued}}
-				byID[st.ID] = &view.Entry{Statement: st, Body: body, Record: record}
+				byID[st.ID] = &words.Entry{Statement: st, Body: body, Record: record}
 			}
 		}
 	}
-	entries := slices.SortedFunc(maps.Values(byID), func(a, b *view.Entry) int {
+	entries := slices.SortedFunc(maps.Values(byID), func(a, b *words.Entry) int {
 		return cmp.Or(cmp.Compare(a.Time(), b.Time()), slices.Compare(a.ID[:], b.ID[:]))
 	})
 	var acts []act

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -117,7 +117,7 @@ func (p *page) itemName(it worklist.Item) string {
 	kind, urgency := "", ""
 	if it.Task != nil {
 		t := *it.Task
-		if t.Action == view.Release {
+		if t.Action == words.Release {
 			t.Action = 0 // the reader need not be the officer who signs
 		}
 		it.Task, kind = &t, p.graveKind(&t)
@@ -129,14 +129,14 @@ func (p *page) itemName(it worklist.Item) string {
 }
 
 // subjectOf returns the title of what a task is about, unless the table of attacks has it.
-func (p *page) subjectOf(t *view.Task) string {
-	isInTable := slices.ContainsFunc(p.report.Cases, func(c view.ReportCase) bool {
+func (p *page) subjectOf(t *words.Task) string {
+	isInTable := slices.ContainsFunc(p.report.Cases, func(c words.ReportCase) bool {
 		return c.Rows != nil && p.number(&c.ID) == p.number(t.Case)
 	})
 	if t.Header == nil || isInTable {
 		return ""
 	}
-	return situation.Shorten(view.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
+	return situation.Shorten(words.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
 }
 
 // marksOfOtherCases returns a line for each disputed or late case that the report has not read.
@@ -186,7 +186,7 @@ func (p *page) legalDecisions(s *situation.Situation) (texts []string) {
 
 // standingOrders returns what we must do in a case although no task says so: defend against an
 // attack of which we were warned, and see a request through that we have passed on.
-func (p *page) standingOrders(c *view.ReportCase) (lines []line) {
+func (p *page) standingOrders(c *words.ReportCase) (lines []line) {
 	if slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
 		return a.Victim == p.report.Party && a.GoesOn() && c.File.Alert(a.Other, a.Victim) != nil
 	}) {
@@ -200,7 +200,7 @@ func (p *page) standingOrders(c *view.ReportCase) (lines []line) {
 
 // graveKind names the statement that waits for an acknowledgement if it is grave, so that a call
 // for consultations is not counted among the messages.
-func (p *page) graveKind(t *view.Task) string {
+func (p *page) graveKind(t *words.Task) string {
 	for _, c := range p.report.Cases {
 		for _, e := range c.Entries {
 			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && isGrave(&e.Header) {

@@ -1,4 +1,4 @@
-// Package report lays out a [view.Report] as HTML to print, for the command and the console.
+// Package report lays out a [words.Report] as HTML to print, for the command and the console.
 //
 // The brief comes first, and is for a director: the officer's summary, what we must decide, and
 // each situation with its table. It cuts quotations at a fixed length. The record begins on
@@ -32,7 +32,7 @@ import (
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -64,7 +64,7 @@ type Link struct {
 
 // page is the data of report.html.
 type page struct {
-	*view.Formatter
+	*words.Formatter
 	Policy string
 	Style  template.CSS
 	Links  []Link
@@ -81,7 +81,7 @@ type page struct {
 	Said     []exchange
 	Appendix []*section
 
-	report     *view.Report
+	report     *words.Report
 	list       *worklist.List
 	board      *situation.Board
 	situations []*situation.Text
@@ -94,7 +94,7 @@ const maxSummary = 600
 func (*page) MaxSummary() int { return maxSummary }
 
 // Write writes the page in the language of b.
-func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
+func Write(w io.Writer, r *words.Report, b *codebook.Book, links ...Link) error {
 	if err := checkSummary(r); err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 	return pageTemplate().Execute(w, p)
 }
 
-func checkSummary(r *view.Report) error {
+func checkSummary(r *words.Report) error {
 	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
 		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
 	}
@@ -115,26 +115,26 @@ func checkSummary(r *view.Report) error {
 
 // withOpenCasesFirst returns a copy of a report. To its reader a case is open while somebody must
 // act, even if no deadline runs.
-func withOpenCasesFirst(r *view.Report) *view.Report {
+func withOpenCasesFirst(r *words.Report) *words.Report {
 	own := *r
 	own.Cases = slices.Clone(r.Cases)
 	for i, c := range own.Cases {
-		if c.State == view.CaseSettled && c.Movers != nil {
+		if c.State == words.CaseSettled && c.Movers != nil {
 			open := *c.Case
-			open.State = view.CaseOpen
+			open.State = words.CaseOpen
 			own.Cases[i].Case = &open
 		}
 	}
-	rank := func(c view.ReportCase) int { return slices.Index([]bool{c.State == view.CaseOpen, true}, true) }
-	slices.SortStableFunc(own.Cases, func(a, b view.ReportCase) int {
+	rank := func(c words.ReportCase) int { return slices.Index([]bool{c.State == words.CaseOpen, true}, true) }
+	slices.SortStableFunc(own.Cases, func(a, b words.ReportCase) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b))
 	})
 	return &own
 }
 
 // newHead returns a page with only its label, its author, the summary and the title of a period.
-func newHead(r *view.Report, b *codebook.Book) *page {
-	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
+func newHead(r *words.Report, b *codebook.Book) *page {
+	p := &page{Formatter: &words.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	p.Summary = prose.OneLine(strings.Join(strings.Fields(r.Summary), " "))
@@ -145,7 +145,7 @@ func newHead(r *view.Report, b *codebook.Book) *page {
 	return p
 }
 
-func newPage(r *view.Report, b *codebook.Book) (*page, error) {
+func newPage(r *words.Report, b *codebook.Book) (*page, error) {
 	p := newHead(r, b)
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
 	p.list, p.board = situation.OfReport(r)
@@ -153,11 +153,11 @@ func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 	p.orderCases()
 	if r.Since == 0 {
 		c := &r.Cases[0]
-		p.Kind, p.Title = p.Text("report.case"), view.IsolateAddresses(p.title(c))
+		p.Kind, p.Title = p.Text("report.case"), words.IsolateAddresses(p.title(c))
 		p.About = join(p.Status(c.Status)+" "+p.Precedence(c.Precedence), p.standing(c),
 			p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))
 		if t := p.flood(); t != nil {
-			p.Title, p.About = view.IsolateAddresses(t.Title), join(p.Status(c.Status)+" "+p.Precedence(t.Precedence), t.Route)
+			p.Title, p.About = words.IsolateAddresses(t.Title), join(p.Status(c.Status)+" "+p.Precedence(t.Precedence), t.Route)
 		}
 		if c.Status != hotline.Actual {
 			p.Exercise = p.Status(c.Status)
@@ -176,11 +176,11 @@ func newPage(r *view.Report, b *codebook.Book) (*page, error) {
 // numbers.
 func (p *page) orderCases() {
 	order := slices.Concat(p.board.Attacks(), p.board.Business(worklist.OursSection, worklist.ColleagueSection, worklist.WaitingSection, worklist.LaterSection))
-	place := func(c view.ReportCase) uint {
+	place := func(c words.ReportCase) uint {
 		// A case without a situation gets the largest number.
 		return uint(slices.IndexFunc(order, func(s *situation.Situation) bool { return slices.Contains(s.Cases, c.ID) }))
 	}
-	slices.SortStableFunc(p.report.Cases, func(a, b view.ReportCase) int { return cmp.Compare(place(a), place(b)) })
+	slices.SortStableFunc(p.report.Cases, func(a, b words.ReportCase) int { return cmp.Compare(place(a), place(b)) })
 }
 
 // picture returns the timeline of the one case, with that of a request that we have passed on.

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // exchange is the statements of one case in the record, or those outside any case.
@@ -48,7 +48,7 @@ var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms
 
 // act is a statement of the page, with what its case knows of it.
 type act struct {
-	*view.Entry
+	*words.Entry
 	corrects  *casefile.Correction // set for the supplement of a correction
 	corrected bool                 // it stands but for what a correction took back
 	retracted bool
@@ -57,7 +57,7 @@ type act struct {
 
 // actsOf returns the entries of a case that speak for an act. A part whose signatures do not verify
 // is not folded away.
-func (p *page) actsOf(c *view.ReportCase) (list []act) {
+func (p *page) actsOf(c *words.ReportCase) (list []act) {
 	f := cmp.Or(c.File, new(casefile.File))
 	acts := map[hotline.ID]casefile.Act{}
 	for _, a := range f.Acts() {
@@ -85,25 +85,25 @@ func kindAnswered(f *casefile.File, x *casefile.Statement) hotline.Kind {
 
 // entriesOf returns the statements of a case, the oldest first. Of a long case only the end was
 // read, so it adds the statement that names the case, and what each party said last.
-func entriesOf(c *view.ReportCase) []*view.Entry {
+func entriesOf(c *words.ReportCase) []*words.Entry {
 	list := slices.Clone(c.Entries)
 	for _, e := range append(slices.Clip(c.Last), c.Opening) {
-		if e != nil && !slices.ContainsFunc(list, func(x *view.Entry) bool { return x.ID == e.ID }) {
+		if e != nil && !slices.ContainsFunc(list, func(x *words.Entry) bool { return x.ID == e.ID }) {
 			list = append(list, e)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	slices.SortStableFunc(list, func(a, b *words.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
 	return list
 }
 
 // isLast reports whether a statement is among what the parties of a case said last.
-func isLast(c *view.ReportCase, id hotline.ID) bool {
-	return slices.ContainsFunc(c.Last, func(e *view.Entry) bool { return e.ID == id })
+func isLast(c *words.ReportCase, id hotline.ID) bool {
+	return slices.ContainsFunc(c.Last, func(e *words.Entry) bool { return e.ID == id })
 }
 
 // warningOf returns the statement that a case is about: the first warning that stands, or else the
 // first warning, or else the first request. It returns nil if there is none.
-func warningOf(acts []act) *view.Entry {
+func warningOf(acts []act) *words.Entry {
 	for _, is := range []func(act) bool{
 		func(a act) bool { return casefile.IsAlert(a.Header.Kind) && !a.retracted },
 		func(a act) bool { return casefile.IsAlert(a.Header.Kind) }, // it has been acted on
@@ -126,7 +126,7 @@ func (p *page) exchanges() (list []exchange) {
 		}
 		x := exchange{Sayings: p.sayings(acts)}
 		if p.report.Since != 0 {
-			x.Lead, x.Title = p.number(&c.ID)+p.statusPrefix(c.Status), view.IsolateAddresses(p.title(c))
+			x.Lead, x.Title = p.number(&c.ID)+p.statusPrefix(c.Status), words.IsolateAddresses(p.title(c))
 		}
 		list = append(list, x, p.forwarded(c))
 	}
@@ -142,7 +142,7 @@ func (p *page) exchanges() (list []exchange) {
 
 // recordedActs returns the acts of a case in the report's period. It adds the warning and what each
 // party said last, however old they are.
-func (p *page) recordedActs(c *view.ReportCase) []act {
+func (p *page) recordedActs(c *words.ReportCase) []act {
 	acts := p.actsOf(c)
 	warning := warningOf(acts)
 	return slices.DeleteFunc(acts, func(a act) bool {
@@ -214,7 +214,7 @@ func (p *page) saying(a act) *saying {
 		} else if row.Label == "proposed" {
 			what = append(what, row.Name+" "+row.Value)
 		} else if row.Label == "translation" && !stock {
-			x.Translation = view.IsolateAddresses(row.Name + ": " + strings.ReplaceAll(row.Value, "\n", " "))
+			x.Translation = words.IsolateAddresses(row.Name + ": " + strings.ReplaceAll(row.Value, "\n", " "))
 		}
 	}
 	if what = append(what, p.replyDetails(e.Body)...); corrects != nil {
@@ -227,7 +227,7 @@ func (p *page) saying(a act) *saying {
 	} else if x.Words == "" {
 		x.Words = cmp.Or(history.TitleOf(e.Body), codebook.WithoutIsolates(p.FirstWords(e.Body)))
 	}
-	x.What = view.IsolateAddresses(p.statusPrefix(h.Status) + join(what...))
+	x.What = words.IsolateAddresses(p.statusPrefix(h.Status) + join(what...))
 	x.Words = quoteLines(x.Words)
 	for _, ack := range e.ReadBy {
 		at := minute(ack.Time())

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -126,8 +126,8 @@ func (p *page) appendix() (list []*section) {
 }
 
 // caseLine is the line of a case without an attack, in the report of a period.
-func (p *page) caseLine(c *view.ReportCase) line {
-	return line{Time: minute(c.Opened), Words: situation.Shorten(view.IsolateAddresses(p.title(c))),
+func (p *page) caseLine(c *words.ReportCase) line {
+	return line{Time: minute(c.Opened), Words: situation.Shorten(words.IsolateAddresses(p.title(c))),
 		Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.incident(c))}
 }
@@ -135,7 +135,7 @@ func (p *page) caseLine(c *view.ReportCase) line {
 // lastLines returns what each party of a case said last. The parties that refuse something come
 // first, then those that spoke last, and then we. It leaves out what a table quotes. The brief of
 // a period has only the refusals that no situation tells.
-func (p *page) lastLines(c *view.ReportCase) []line {
+func (p *page) lastLines(c *words.ReportCase) []line {
 	var parties []hotline.Party
 	said := map[hotline.Party][]act{}
 	isFolded := slices.ContainsFunc(p.situations, func(t *situation.Text) bool { return t.IsFolded })
@@ -169,7 +169,7 @@ func (p *page) lastLines(c *view.ReportCase) []line {
 
 // isFreeMessage reports whether an act is a message in its author's own words. Of our statements, a
 // table quotes only those.
-func isFreeMessage(c *view.ReportCase, a act) bool {
+func isFreeMessage(c *words.ReportCase, a act) bool {
 	if a.Header.Kind != hotline.KindText || c.File == nil {
 		return false
 	}
@@ -179,12 +179,12 @@ func isFreeMessage(c *view.ReportCase, a act) bool {
 
 // answersRetractedCall finds a reply that would pass for the answer to a later call. The record
 // has it.
-func answersRetractedCall(c *view.ReportCase, a act) bool {
+func answersRetractedCall(c *words.ReportCase, a act) bool {
 	return a.answers == hotline.KindConsult && c.File.Retracted(c.File.Find(*a.Header.Re))
 }
 
 // lastLine names the addressees of a statement of ours that only some states of the case have got.
-func (p *page) lastLine(c *view.ReportCase, a act) line {
+func (p *page) lastLine(c *words.ReportCase, a act) line {
 	x := p.saying(a)
 	lead := p.PartyName(x.from)
 	if x.from == p.report.Party && len(x.to) < len(c.Parties) {
@@ -204,7 +204,7 @@ func refuses(h *hotline.Header) bool {
 // its author's words.
 func mayRefuse(a act) bool { return refuses(&a.Header) || a.answers == hotline.KindConsult }
 
-func (p *page) title(c *view.ReportCase) string {
+func (p *page) title(c *words.ReportCase) string {
 	if c.Opening == nil {
 		return p.Text("console.case-untitled")
 	}
@@ -212,7 +212,7 @@ func (p *page) title(c *view.ReportCase) string {
 }
 
 // incident names the event of a case by its newest coded facts, or returns "".
-func (p *page) incident(c *view.ReportCase) string {
+func (p *page) incident(c *words.ReportCase) string {
 	if c.File == nil {
 		return ""
 	}
@@ -222,10 +222,10 @@ func (p *page) incident(c *view.ReportCase) string {
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
 func (p *page) number(id *hotline.CaseID) string {
-	is := func(c *view.CaseSummary) bool { return id != nil && c.ID == *id }
-	i := slices.IndexFunc(p.report.Cases, func(c view.ReportCase) bool { return is(&c.CaseSummary) })
+	is := func(c *words.CaseSummary) bool { return id != nil && c.ID == *id }
+	i := slices.IndexFunc(p.report.Cases, func(c words.ReportCase) bool { return is(&c.CaseSummary) })
 	if i < 0 {
-		i = slices.IndexFunc(p.report.Cases, func(c view.ReportCase) bool { return slices.ContainsFunc(casesOf(&c), is) })
+		i = slices.IndexFunc(p.report.Cases, func(c words.ReportCase) bool { return slices.ContainsFunc(casesOf(&c), is) })
 	}
 	if i < 0 || p.report.Since == 0 {
 		return ""
@@ -241,12 +241,12 @@ func (p *page) statusPrefix(s hotline.Status) string {
 	return p.Status(s) + " "
 }
 
-var stateNames = map[view.CaseState]codebook.Key{view.CaseOpen: "console.case-open", view.CaseClosed: "console.case-closed",
-	view.CaseRetracted: "console.case-retracted", view.CaseBelow: "console.case-below", view.CaseSettled: "console.case-settled",
-	view.CaseState(casefile.Unconfirmed): "console.case-unconfirmed"}
+var stateNames = map[words.CaseState]codebook.Key{words.CaseOpen: "console.case-open", words.CaseClosed: "console.case-closed",
+	words.CaseRetracted: "console.case-retracted", words.CaseBelow: "console.case-below", words.CaseSettled: "console.case-settled",
+	words.CaseState(casefile.Unconfirmed): "console.case-unconfirmed"}
 
 // standing returns the parties of a case, its state and its owner.
-func (p *page) standing(c *view.ReportCase) string {
+func (p *page) standing(c *words.ReportCase) string {
 	var names []string
 	for _, party := range c.Parties[:min(len(c.Parties), mostParties)] {
 		names = append(names, p.PartyName(party))
@@ -259,7 +259,7 @@ func (p *page) standing(c *view.ReportCase) string {
 }
 
 // owner names the owner of a case, if it has one.
-func (p *page) owner(c *view.ReportCase) string {
+func (p *page) owner(c *words.ReportCase) string {
 	if c.Notebook.Owner == "" {
 		return ""
 	}
@@ -295,7 +295,7 @@ func join(parts ...string) string {
 }
 
 // addressLines gives the sources and the targets of one case. It counts the sources of a flood.
-func (p *page) addressLines(c *view.ReportCase) (lines []line) {
+func (p *page) addressLines(c *words.ReportCase) (lines []line) {
 	if p.flood() == nil { // or else the table counts those of each state
 		lines = p.floodLines(c)
 	}
@@ -330,7 +330,7 @@ func (p *page) addressLines(c *view.ReportCase) (lines []line) {
 
 // floodLines counts the sources of each statement that has only a sample of them. The counts are
 // not added up, because a later round may repeat a source.
-func (p *page) floodLines(c *view.ReportCase) (lines []line) {
+func (p *page) floodLines(c *words.ReportCase) (lines []line) {
 	for _, a := range p.actsOf(c) {
 		if t := history.TrafficOf(a.Body); t.Omitted > 0 && !a.retracted {
 			count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
@@ -342,7 +342,7 @@ func (p *page) floodLines(c *view.ReportCase) (lines []line) {
 
 // markLines says what is disputed or late in a case. The ledger adds what it knows of our own
 // missed deadlines: when the duty was done, and why it was late.
-func (p *page) markLines(c *view.ReportCase) (lines []line) {
+func (p *page) markLines(c *words.ReportCase) (lines []line) {
 	var late []desk.LateView
 	if c.Latest != nil {
 		late = c.Latest.Late
@@ -355,7 +355,7 @@ func (p *page) markLines(c *view.ReportCase) (lines []line) {
 	}
 	for _, m := range marks {
 		l := line{Time: minute(m.Time), Lead: prefix + p.Mark(m), Grave: true}
-		if i := slices.IndexFunc(c.Entries, func(e *view.Entry) bool { return e.ID == m.About }); i >= 0 {
+		if i := slices.IndexFunc(c.Entries, func(e *words.Entry) bool { return e.ID == m.About }); i >= 0 {
 			e := c.Entries[i]
 			l.Text = p.Text("report.objects", "time", minute(e.Time()), "subject",
 				p.Text("console.from", "kind", p.KindName(e.Header.Kind), "party", p.PartyName(e.Header.From)))

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -87,7 +87,7 @@ func (p *page) businessBlocks() (blocks []block) {
 
 func (p *page) block(t *situation.Text) block {
 	b := block{Class: "business", Lead: p.numberOf(t.Situation) + p.statusPrefix(t.Status), Risk: t.Risk,
-		Title: situation.Shorten(view.IsolateAddresses(t.Title)), Words: view.IsolateAddresses(t.Words), Remarks: join(slices.Clone(t.Remarks)...)}
+		Title: situation.Shorten(words.IsolateAddresses(t.Title)), Words: words.IsolateAddresses(t.Words), Remarks: join(slices.Clone(t.Remarks)...)}
 	if !t.IsAttack() {
 		b.Title = t.Title
 	}
@@ -117,7 +117,7 @@ func (p *page) notes(list []situation.Note) []note {
 			times = append(times, p.Say("by", "time", p.shortTime(n.Due)))
 		}
 		n.Quotes = seq.Map(n.Quotes, func(q situation.Quotation) situation.Quotation {
-			return situation.Quotation{By: q.By, Words: view.IsolateAddresses(q.Words)}
+			return situation.Quotation{By: q.By, Words: words.IsolateAddresses(q.Words)}
 		})
 		return note{n, p.List(times), isLate}
 	})
@@ -160,7 +160,7 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 		add := func(l line) {
 			l.Lead = p.numberOf(t.Situation) + p.statusPrefix(t.Status) + l.Lead
 			if p.report.Since != 0 { // its table may be on a later sheet
-				l.Words = situation.Shorten(view.IsolateAddresses(cmp.Or(t.Words, t.Title)))
+				l.Words = situation.Shorten(words.IsolateAddresses(cmp.Or(t.Words, t.Title)))
 			}
 			lines = append(lines, l)
 		}
@@ -169,12 +169,12 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 				add(line{Lead: text})
 			}
 		}
-		isLegal := func(a *view.Attack) bool {
+		isLegal := func(a *words.Attack) bool {
 			return a.Move.Do == string(casefile.MoveDecide) && p.legalDecisionIn(&a.First).text != ""
 		}
 		for _, x := range t.Todo {
 			switch {
-			case x.Item == nil && !slices.ContainsFunc(x.Rows, func(a *view.Attack) bool { return !isLegal(a) }):
+			case x.Item == nil && !slices.ContainsFunc(x.Rows, func(a *words.Attack) bool { return !isLegal(a) }):
 			case x.Item != nil && keep(t, x.Item.Section):
 				it := *x.Item
 				it.Status = 0 // add names it
@@ -216,7 +216,7 @@ func (p *page) flood() *situation.Text {
 }
 
 // cardRows returns the rows of the card that a case stands for, or nil.
-func cardRows(c *view.ReportCase) []view.Attack {
+func cardRows(c *words.ReportCase) []words.Attack {
 	for _, a := range slices.Concat(c.Rows, c.AttackRows) {
 		if a.Card != nil {
 			return a.Card.Rows
@@ -226,8 +226,8 @@ func cardRows(c *view.ReportCase) []view.Attack {
 }
 
 // casesOf returns a case, and the others of the card that it stands for.
-func casesOf(c *view.ReportCase) []*view.CaseSummary {
-	list := []*view.CaseSummary{&c.CaseSummary}
+func casesOf(c *words.ReportCase) []*words.CaseSummary {
+	list := []*words.CaseSummary{&c.CaseSummary}
 	for _, a := range cardRows(c) {
 		if a.ID != c.ID {
 			list = append(list, &a.CaseSummary)

@@ -8,23 +8,22 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // questionLines returns each question of a case with its result, and then the evidence. It does
 // not shorten the question, which may name its subject last.
-func (p *page) questionLines(c *view.ReportCase) (lines []line) {
-	add := func(row view.Row) { // package view has made the asker's words in it safe
-		text := view.IsolateAddresses(strings.ReplaceAll(row.Value, "\n", " · "))
+func (p *page) questionLines(c *words.ReportCase) (lines []line) {
+	add := func(row words.Row) { // package view has made the asker's words in it safe
+		text := words.IsolateAddresses(strings.ReplaceAll(row.Value, "\n", " · "))
 		lines = append(lines, line{Lead: codebook.Sentence(row.Name), Text: text})
 	}
 	for _, q := range c.Questions {
 		result := p.Fields().AddVoteResult(q.Count, p.report.Made).Rows
 		if q.ID != c.ID.ID { // or else the account begins with it
-			lines = append(lines, line{Lead: view.IsolateAddresses(result[0].Value)})
+			lines = append(lines, line{Lead: words.IsolateAddresses(result[0].Value)})
 		}
 		lines = append(lines, line{Lead: codebook.Sentence(p.KindName(q.Kind)), Text: p.PartyName(q.From),
 			Words: quote(q.Asks.Text)})
@@ -35,7 +34,7 @@ func (p *page) questionLines(c *view.ReportCase) (lines []line) {
 		}
 		if q.Count.Partial && len(q.Count.Tallies) == 0 { // no count names the options
 			for i, option := range q.Asks.Options {
-				add(view.Row{Name: p.Say("option", "choice", strconv.Itoa(i+1)), Value: business.QuoteOption(p.Formatter, option)})
+				add(words.Row{Name: p.Say("option", "choice", strconv.Itoa(i+1)), Value: words.QuoteOption(p.Formatter, option)})
 			}
 		}
 		result[1].Value = codebook.Sentence(result[1].Value) // the reservations have no name
@@ -50,7 +49,7 @@ func (p *page) questionLines(c *view.ReportCase) (lines []line) {
 }
 
 // evidenceLines says who has shown which evidence in a case.
-func (p *page) evidenceLines(c *view.ReportCase) (lines []line) {
+func (p *page) evidenceLines(c *words.ReportCase) (lines []line) {
 	for _, a := range p.actsOf(c) {
 		if a.Header.Kind != hotline.KindEvidence {
 			continue
@@ -65,28 +64,28 @@ func (p *page) evidenceLines(c *view.ReportCase) (lines []line) {
 }
 
 // voteLead returns the verdict on the question that has opened a case, or "".
-func (p *page) voteLead(c *view.ReportCase) string {
-	n := slices.IndexFunc(c.Questions, func(q view.Counted) bool { return q.ID == c.ID.ID })
+func (p *page) voteLead(c *words.ReportCase) string {
+	n := slices.IndexFunc(c.Questions, func(q words.Counted) bool { return q.ID == c.ID.ID })
 	if n < 0 {
 		return ""
 	}
-	return view.IsolateAddresses(business.VoteVerdict(p.Formatter, c.Questions[n].Count, p.report.Made)) + "."
+	return words.IsolateAddresses(words.VoteVerdict(p.Formatter, c.Questions[n].Count, p.report.Made)) + "."
 }
 
-func (p *page) isOpen(q view.Counted) bool {
+func (p *page) isOpen(q words.Counted) bool {
 	return casefile.VoteOn(q.Count, p.report.Made).Result == casefile.VoteOpen
 }
 
 // isEndedVote reports whether a case is a vote, and nothing else, that has ended. The case itself
 // stays open while any party owes an acknowledgement, but a reader would take that for the vote.
-func (p *page) isEndedVote(c *view.ReportCase) bool {
-	isOpening := func(q view.Counted) bool { return q.ID == c.ID.ID }
+func (p *page) isEndedVote(c *words.ReportCase) bool {
+	isOpening := func(q words.Counted) bool { return q.ID == c.ID.ID }
 	return slices.ContainsFunc(c.Questions, isOpening) && !slices.ContainsFunc(c.Questions, p.isOpen) &&
-		len(c.AttackRows) == 0 && c.State != view.CaseRetracted
+		len(c.AttackRows) == 0 && c.State != words.CaseRetracted
 }
 
 // uncounted says why a statement is a position that does not count. Otherwise it returns "".
-func (p *page) uncounted(e *view.Entry) string {
+func (p *page) uncounted(e *words.Entry) string {
 	if !e.Header.Kind.IsPosition() {
 		return ""
 	}

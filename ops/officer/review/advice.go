@@ -20,14 +20,14 @@ import (
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // adviser finds what looks like a mistake in one part of an act.
 type adviser struct {
 	*Part
 	signer *home.Profile
-	format *view.Formatter
+	format *words.Formatter
 	*cautions
 }
 
@@ -142,7 +142,7 @@ func (x *adviser) addWakesNobody() {
 
 // addAnnounced tells of the advance notices that match the traffic.
 func (x *adviser) addAnnounced() {
-	for _, r := range view.NoticeRemarks(x.format, &x.Around.Announced, x.label()) {
+	for _, r := range words.NoticeRemarks(x.format, &x.Around.Announced, x.label()) {
 		c := Caution{Code: Announced, Text: r.Text}
 		if !r.Notice.IsZero() {
 			c.Notice, c.Next = r.Notice.String(), "hotline show "+r.Notice.Short()

@@ -8,12 +8,12 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // AddCorrectedSources cautions the releaser of a list that has addresses which a correction in its
 // case takes back. A list can wait for hours, and the correction may itself still be among drafts.
-func (r *Review) AddCorrectedSources(p *view.Formatter, drafts []history.Draft) {
+func (r *Review) AddCorrectedSources(p *words.Formatter, drafts []history.Draft) {
 	x := &r.parts[0]
 	known := compose.KnownOf(x.Message)
 	if known == nil {

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Code names a kind of caution for programs. A code keeps its meaning in later releases.
@@ -137,7 +137,7 @@ type Part struct {
 }
 
 // Of reviews the parts of one act, for the officer s.
-func Of(p *view.Formatter, s *home.Profile, parts ...Part) *Review {
+func Of(p *words.Formatter, s *home.Profile, parts ...Part) *Review {
 	r := &Review{Instrument: s.Settings.Name, parts: parts}
 	all := &cautions{Book: p.Book}
 	for i := range parts {
@@ -185,7 +185,7 @@ func Concat(s *home.Profile, reviews []*Review) *Review {
 
 // Join is Concat for the statements of a flood, each of which goes to a single state. It says once
 // what each of the reviews says of its own state.
-func Join(p *view.Formatter, s *home.Profile, reviews []*Review) *Review {
+func Join(p *words.Formatter, s *home.Profile, reviews []*Review) *Review {
 	all := Concat(s, reviews)
 	for i, c := range all.Cautions {
 		if c.Code == NoSourcePort {

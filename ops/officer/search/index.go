@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -46,9 +46,9 @@ func (x *Index) DropOldestOverLimit() (dropped bool) {
 // Find returns the cases that match q, the most recently active first. It skips the first skip of
 // them and returns at most limit. A statement outside a case is a result of its own. The notes
 // of a case count as its words.
-func (x *Index) Find(q Query, skip, limit int, notebooks ...view.Notebook) *view.Found {
+func (x *Index) Find(q Query, skip, limit int, notebooks ...words.Notebook) *words.Found {
 	notes, unread := recordsOfNotes(notebooks)
-	found := &view.Found{Matches: []view.Match{}, Searched: len(x.Records), Complete: x.Before == 0, NotesUnread: unread}
+	found := &words.Found{Matches: []words.Match{}, Searched: len(x.Records), Complete: x.Before == 0, NotesUnread: unread}
 	matched := map[string]uint{} // for each result, a bit for each searchTerm that matches
 	var order []string
 	hasAddress := slices.ContainsFunc(q, func(t searchTerm) bool { return t.networks != nil })
@@ -109,10 +109,10 @@ func (q Query) matchNotes(notes *Record) (bits uint, line string) {
 func (r *Record) caseOrStatementID() string { return cmp.Or(r.Case, r.ID) }
 
 // summarizeSearchResult summarises the statements of one result, which are in log order.
-func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
+func (q Query) summarizeSearchResult(recordsOfCase []*Record) words.Match {
 	file := fileOf(recordsOfCase)
 	first := recordsOfCase[file.Opening().Index]
-	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
+	m := words.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
 		Precedence: first.Precedence, First: recordsOfCase[0].Time, Last: recordsOfCase[len(recordsOfCase)-1].Time,
 		Statements: len(recordsOfCase), Retracted: file.TakenBack()}
 	setHeading(&m, recordsOfCase[file.Subject().Index], first, recordsOfCase)
@@ -142,7 +142,7 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 
 // setHeading gives a match the words by which it is named, and their label. What the subject of the
 // case lacks comes from its first statement, or else from a later one, whose label may be stricter.
-func setHeading(m *view.Match, subject, first *Record, all []*Record) {
+func setHeading(m *words.Match, subject, first *Record, all []*Record) {
 	m.Title, m.Opening, m.TLP = subject.Title, prose.OwnWords(subject.Opening), subject.TLP
 	for _, r := range slices.Concat([]*Record{first}, all) {
 		if m.Title == "" && r.Title != "" {
@@ -158,7 +158,7 @@ func setHeading(m *view.Match, subject, first *Record, all []*Record) {
 		}
 		m.Event = &hotline.Facts{Nature: r.Nature, Incident: r.Incident, State: r.State, Sectors: r.Sectors}
 		namedByWords := m.Title != "" || m.Opening != "" && m.Kind != hotline.KindInquiry
-		if !namedByWords { // see view.Formatter.MatchHeading
+		if !namedByWords { // see words.Formatter.MatchHeading
 			m.TLP = hotline.StrictestTLP(m.TLP, r.TLP)
 		}
 		return
@@ -166,7 +166,7 @@ func setHeading(m *view.Match, subject, first *Record, all []*Record) {
 }
 
 // MarkTakenBack marks the excerpts of a match that no longer stand in its case.
-func MarkTakenBack(m *view.Match, f *casefile.File) {
+func MarkTakenBack(m *words.Match, f *casefile.File) {
 	for i := range m.Excerpts {
 		e := &m.Excerpts[i]
 		id, _ := strict.ID(e.Statement) // the index wrote it
@@ -195,8 +195,8 @@ func fileOf(records []*Record) *casefile.File {
 }
 
 // excerpt returns the place where the term matches the body of a record.
-func (t *searchTerm) excerpt(r *Record) (view.Excerpt, bool) {
-	e := view.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From, TLP: r.TLP}
+func (t *searchTerm) excerpt(r *Record) (words.Excerpt, bool) {
+	e := words.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From, TLP: r.TLP}
 	if !t.matchesText(r.Normalized) && !slices.ContainsFunc(r.Networks, t.overlapsNetwork) {
 		e.Match = t.matchingIncidentLabel(r)
 		return e, e.Match != ""

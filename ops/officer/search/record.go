@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Record holds what a query can match in one statement. A new field also goes in
@@ -88,12 +88,12 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 
 // recordsOfNotes returns a record of the texts in each notebook, by case, and whether a text that
 // still exists is missing.
-func recordsOfNotes(notebooks []view.Notebook) (records map[string]*Record, unread bool) {
+func recordsOfNotes(notebooks []words.Notebook) (records map[string]*Record, unread bool) {
 	records = map[string]*Record{}
 	for _, b := range notebooks {
 		var texts []string
 		for _, n := range b.Notes {
-			texts, unread = append(texts, n.Text), unread || n.Unread == view.NotOpened
+			texts, unread = append(texts, n.Text), unread || n.Unread == words.NotOpened
 		}
 		records[b.Case.Key()] = new(Record)
 		records[b.Case.Key()].setTexts(reflect.ValueOf(texts))

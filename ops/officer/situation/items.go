@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -55,7 +55,7 @@ func (b *Board) holderOf(it worklist.Item, onlyAttacks bool) (holder *Situation)
 func (s *Situation) fit(it worklist.Item) int {
 	t := it.Task
 	isInCase := it.Case != nil && slices.Contains(s.Cases, *it.Case)
-	isWithPeer := func(a *view.Attack) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
+	isWithPeer := func(a *words.Attack) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
 	switch {
 	case it.Status != s.Status:
 		return 0
@@ -114,7 +114,7 @@ func (s *Situation) addWaits() {
 	}
 }
 
-func (s *Situation) showsWait(t *view.Task) bool {
+func (s *Situation) showsWait(t *words.Task) bool {
 	isInLine := func(l *Line) bool {
 		return l.State == t.Peer && slices.ContainsFunc(l.Deadlines, func(d Deadline) bool { return d.Duty == t.Class })
 	}

@@ -7,15 +7,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
-// Listing is the situations for a program, through [view.JSONValue]. Its names are promised to
+// Listing is the situations for a program, through [words.JSONValue]. Its names are promised to
 // scripts, so it is apart from the model, which may change.
 type Listing struct {
 	Open          []listed     `json:"open"`
@@ -89,14 +88,14 @@ type listedAnswer struct {
 }
 
 // NewListing lists the situations of what is open, and the attacks that a report has as ended.
-func NewListing(open *worklist.List, period *view.Report) *Listing {
+func NewListing(open *worklist.List, period *words.Report) *Listing {
 	l := &Listing{Open: seq.Map(New(open).Situations, listedOf), Complete: open.IsComplete() && len(open.OlderBusiness) == 0,
 		EndedSince: period.Since, EndedComplete: !period.Incomplete && !period.Stale && period.MoreCases == 0}
 	l.Complete = l.Complete && !slices.ContainsFunc(l.Open, func(x listed) bool { return x.Incomplete })
 	_, past := OfReport(period)
 	for _, s := range past.Attacks() {
 		// An attack stays open while we have still to pass its end on.
-		isOpen := func(a *view.Attack) bool { return a.First.GoesOn() || a.Movers != nil }
+		isOpen := func(a *words.Attack) bool { return a.First.GoesOn() || a.Movers != nil }
 		if !s.Incomplete && !slices.ContainsFunc(s.Rows, isOpen) {
 			l.Ended = append(l.Ended, listedOf(s))
 		}
@@ -142,7 +141,7 @@ func listedSayingOf(x Saying) listedSaying {
 
 var attendances = map[codebook.Key]string{prose.TakesPart: "take-part", prose.DoesNotAttend: "not-take-part", prose.AnotherTime: "another-time"}
 
-func listedAnswerOf(a business.BusinessAnswer) listedAnswer {
+func listedAnswerOf(a words.BusinessAnswer) listedAnswer {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	return listedAnswer{a.Party, a.ID, a.Disposition, attendances[phrase], a.IsRetraction, a.HasLeft}
 }

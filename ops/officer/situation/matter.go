@@ -6,16 +6,15 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // Matter is a request for help, a call for consultations, a vote, a notice or the like, with what
 // each state has answered.
 type Matter struct {
-	*business.BusinessRow
+	*words.BusinessRow
 	ID    hotline.ID
 	At    hotline.Time
 	Label hotline.TLP    // of the statement and its answers
@@ -24,7 +23,7 @@ type Matter struct {
 
 func newMatter(it worklist.Item) *Matter {
 	t := it.Task
-	row := cmp.Or(t.Business, &business.BusinessRow{Header: t.Header, Body: t.Body})
+	row := cmp.Or(t.Business, &words.BusinessRow{Header: t.Header, Body: t.Body})
 	return &Matter{BusinessRow: row, ID: t.Subject, At: t.Opened, Label: labelOf(it.TLP), Item: &it}
 }
 
@@ -72,9 +71,9 @@ func newestRequests(f *casefile.File, self hotline.Party) [][]*casefile.Request 
 func matterOf(f *casefile.File, requests []*casefile.Request) *Matter {
 	x := requests[0].Statement
 	m := &Matter{ID: x.ID, At: x.Time, Label: labelOf(x.TLP),
-		BusinessRow: &business.BusinessRow{Header: &hotline.Header{Kind: x.Kind, From: x.From, To: x.To}, Body: x.Body}}
+		BusinessRow: &words.BusinessRow{Header: &hotline.Header{Kind: x.Kind, From: x.From, To: x.To}, Body: x.Body}}
 	for _, q := range requests {
-		a := business.AnswerTo(f, q)
+		a := words.AnswerTo(f, q)
 		m.Answers, m.Label = append(m.Answers, a), hotline.StrictestTLP(m.Label, a.Label)
 	}
 	return m
@@ -82,17 +81,17 @@ func matterOf(f *casefile.File, requests []*casefile.Request) *Matter {
 
 // tells reports whether a statement is the matter's own, or one of its answers.
 func (m *Matter) tells(id hotline.ID) bool {
-	return m.ID == id || slices.ContainsFunc(m.Answers, func(a business.BusinessAnswer) bool { return a.ID == id })
+	return m.ID == id || slices.ContainsFunc(m.Answers, func(a words.BusinessAnswer) bool { return a.ID == id })
 }
 
 func (m *Matter) hasNewerAnswer(than *Matter) bool {
-	return slices.ContainsFunc(m.Answers, func(a business.BusinessAnswer) bool { return !a.ID.IsZero() && !than.tells(a.ID) })
+	return slices.ContainsFunc(m.Answers, func(a words.BusinessAnswer) bool { return !a.ID.IsZero() && !than.tells(a.ID) })
 }
 
 // awaits reports whether a task is the wait for a state's answer to the matter. After an interim
 // answer, that answer is the task's subject.
-func (m *Matter) awaits(t *view.Task) bool {
-	isAsked := slices.ContainsFunc(m.Answers, func(a business.BusinessAnswer) bool { return a.Party == t.Peer })
+func (m *Matter) awaits(t *words.Task) bool {
+	isAsked := slices.ContainsFunc(m.Answers, func(a words.BusinessAnswer) bool { return a.Party == t.Peer })
 	return t.Class.AwaitsReport() && isAsked && m.tells(t.Subject)
 }
 

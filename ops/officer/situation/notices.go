@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // announcements words the listed advance notices that match the traffic of an attack on us. The
@@ -34,5 +34,5 @@ func (w *Writer) announcements(s *Situation) []string {
 			a.Notices = append(a.Notices, *n)
 		}
 	}
-	return seq.Map(view.NoticeRemarks(w.Formatter, &a, s.Label), func(r view.NoticeRemark) string { return r.Text })
+	return seq.Map(words.NoticeRemarks(w.Formatter, &a, s.Label), func(r words.NoticeRemark) string { return r.Text })
 }

@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -30,7 +30,7 @@ func Shorten(quoted string) string {
 	if end > cut && end-begin <= longestAddress {
 		cut = begin
 	}
-	return view.IsolateAddresses(strings.TrimSpace(text[:cut]) + " …")
+	return words.IsolateAddresses(strings.TrimSpace(text[:cut]) + " …")
 }
 
 func isASCIIWord(r rune) bool { return r > ' ' && r <= '~' }

@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -45,7 +45,7 @@ func (s *Situation) Redacted(ceiling hotline.TLP) *Situation {
 }
 
 // rowWithout returns a row whose deadlines and urgency do not follow from some statements.
-func rowWithout(a view.Attack, isStricter func(*casefile.Statement) bool) *view.Attack {
+func rowWithout(a words.Attack, isStricter func(*casefile.Statement) bool) *words.Attack {
 	a.Owed = slices.DeleteFunc(slices.Clone(a.Owed), func(d desk.DutyView) bool { return isStricter(a.File.Find(d.Subject)) })
 	a.Precedence = hotline.Routine
 	for _, x := range a.File.Statements {

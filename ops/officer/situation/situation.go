@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -48,7 +48,7 @@ type Situation struct {
 	ActBy hotline.Time
 
 	// Rows holds the rows of an attack, the gravest first. It is nil for other business.
-	Rows       []*view.Attack
+	Rows       []*words.Attack
 	IsFlood    bool
 	Incomplete bool // we may have asked more states, whose cases were not read
 	LifeAtRisk bool
@@ -76,8 +76,8 @@ type Situation struct {
 func New(l *worklist.List) *Board { return Of(l, l.Attacks) }
 
 // OfReport returns the list of a report, and its situations with the attacks that have ended.
-func OfReport(r *view.Report) (*worklist.List, *Board) {
-	var rows []view.Attack
+func OfReport(r *words.Report) (*worklist.List, *Board) {
+	var rows []words.Attack
 	for _, c := range r.Cases {
 		if r.Since == 0 {
 			rows = append(rows, c.AttackRows...)
@@ -90,9 +90,9 @@ func OfReport(r *view.Report) (*worklist.List, *Board) {
 }
 
 // Of is like New, but has these rows in place of the list's attacks. They may have ended.
-func Of(l *worklist.List, rows []view.Attack) *Board {
+func Of(l *worklist.List, rows []words.Attack) *Board {
 	b := &Board{Rest: l.Without(func(worklist.Item) bool { return true })}
-	for _, group := range groupRows(view.FoldCards(rows), l.Self()) {
+	for _, group := range groupRows(words.FoldCards(rows), l.Self()) {
 		b.Situations = append(b.Situations, newAttack(l, group))
 	}
 	for _, it := range l.Items {
@@ -145,15 +145,15 @@ func (b *Board) Business(sections ...worklist.Section) (list []*Situation) {
 
 // groupRows returns the rows of each attack. In one case, those are its victims or the states that
 // attack us. A third party's reports about different states stay apart.
-func groupRows(folded []view.Attack, self hotline.Party) (groups [][]*view.Attack) {
+func groupRows(folded []words.Attack, self hotline.Party) (groups [][]*words.Attack) {
 	type attack struct {
-		flood   *view.AttackCard
+		flood   *words.AttackCard
 		in      hotline.CaseID
 		subject hotline.ID
 		isOnUs  bool
 		part    hotline.Party
 	}
-	keyOf := func(a view.Attack) attack {
+	keyOf := func(a words.Attack) attack {
 		key := attack{flood: a.Card, in: a.ID, subject: a.Subject, isOnUs: a.First.Victim == self}
 		if a.First.IsPart() {
 			key.part = cmp.Or(append(slices.Clip(a.First.Origins), "?")...)
@@ -161,7 +161,7 @@ func groupRows(folded []view.Attack, self hotline.Party) (groups [][]*view.Attac
 		return key
 	}
 	for _, same := range seq.Group(folded, keyOf) {
-		var group []*view.Attack
+		var group []*words.Attack
 		for _, a := range same {
 			for _, row := range worklist.RowsOf(&a) {
 				row.Card = a.Card
@@ -173,7 +173,7 @@ func groupRows(folded []view.Attack, self hotline.Party) (groups [][]*view.Attac
 	return groups
 }
 
-func newAttack(l *worklist.List, rows []*view.Attack) *Situation {
+func newAttack(l *worklist.List, rows []*words.Attack) *Situation {
 	first := rows[0]
 	s := &Situation{list: l, Rows: rows, Status: first.Status, Precedence: first.Precedence,
 		IsFlood: first.Card != nil, Incomplete: first.Card != nil && first.Card.Incomplete}
@@ -200,7 +200,7 @@ func newBusiness(l *worklist.List, it worklist.Item) *Situation {
 
 // files returns the case of each row, once.
 func (s *Situation) files() []*casefile.File {
-	return seq.Unique(seq.Map(s.Rows, func(a *view.Attack) *casefile.File { return a.File }))
+	return seq.Unique(seq.Map(s.Rows, func(a *words.Attack) *casefile.File { return a.File }))
 }
 
 // IsAttack reports whether the situation is an attack, and not other business.
@@ -208,12 +208,12 @@ func (s *Situation) IsAttack() bool { return s.Rows != nil }
 
 // GoesOn reports whether the situation is an attack that goes on with some state.
 func (s *Situation) GoesOn() bool {
-	return slices.ContainsFunc(s.Rows, func(a *view.Attack) bool { return a.First.GoesOn() })
+	return slices.ContainsFunc(s.Rows, func(a *words.Attack) bool { return a.First.GoesOn() })
 }
 
 // IsCalm reports whether we have done our part of an attack, and nobody has objected since.
 func (s *Situation) IsCalm() bool {
-	isActive := func(a *view.Attack) bool { return !a.Calm && a.First.GoesOn() }
+	isActive := func(a *words.Attack) bool { return !a.Calm && a.First.GoesOn() }
 	return s.GoesOn() && !s.IsFlood && !slices.ContainsFunc(s.Rows, isActive)
 }
 
@@ -310,7 +310,7 @@ func compareWithZeroLast[T hotline.Precedence | hotline.Time](x, y T) int {
 // UpTo returns an attack without anything whose label is stricter than a ceiling, or nil if not
 // even one of its rows remains.
 func (s *Situation) UpTo(ceiling hotline.TLP) *Situation {
-	rows := slices.DeleteFunc(slices.Clone(s.Rows), func(a *view.Attack) bool { return labelOf(a.TLP) < ceiling })
+	rows := slices.DeleteFunc(slices.Clone(s.Rows), func(a *words.Attack) bool { return labelOf(a.TLP) < ceiling })
 	if len(rows) == 0 {
 		return nil
 	}
@@ -322,8 +322,8 @@ func (s *Situation) UpTo(ceiling hotline.TLP) *Situation {
 }
 
 // With returns how an attack stands with the states of one of its rows.
-func (s *Situation) With(row *view.Attack) *Situation {
-	part := newAttack(s.list, []*view.Attack{row})
+func (s *Situation) With(row *words.Attack) *Situation {
+	part := newAttack(s.list, []*words.Attack{row})
 	part.items = slices.DeleteFunc(slices.Clone(s.items), func(it worklist.Item) bool { return part.fit(it) == 0 })
 	part.fill()
 	return part

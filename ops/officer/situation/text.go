@@ -7,17 +7,16 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // Writer puts situations into the reader's words.
 type Writer struct {
-	*view.Formatter
+	*words.Formatter
 	// Covered is the label of a page that quotes even messages which are stricter than their
 	// situation, or 0.
 	Covered hotline.TLP
@@ -77,7 +76,7 @@ type Part struct {
 // Todo is something that our party must do: take its turn in some rows, or a task.
 type Todo struct {
 	Note
-	Rows []*view.Attack
+	Rows []*words.Attack
 	Item *worklist.Item
 }
 
@@ -145,7 +144,7 @@ func (w *Writer) addHeading(t *Text) {
 
 // TitleOfFlood names a flood by one of its requests. The first source of that request would be no
 // name for all of them.
-func TitleOfFlood(f *view.Formatter, request hotline.Body, states int) string {
+func TitleOfFlood(f *words.Formatter, request hotline.Body, states int) string {
 	return cmp.Or(history.TitleOf(request), f.Text("console.attack-card", "count", strconv.Itoa(states)))
 }
 
@@ -173,7 +172,7 @@ func (w *Writer) addTurns(t *Text) {
 		case n >= 0 && (t.IsFlood || t.IsFolded):
 			t.Todo[n].Rows = append(t.Todo[n].Rows, a)
 		default:
-			t.Todo = append(t.Todo, Todo{Note: Note{Text: text.What, IsOurs: true}, Rows: []*view.Attack{a}})
+			t.Todo = append(t.Todo, Todo{Note: Note{Text: text.What, IsOurs: true}, Rows: []*words.Attack{a}})
 		}
 	}
 	t.Remarks = seq.Unique(seq.Without(t.Remarks, ""))
@@ -191,7 +190,7 @@ func (w *Writer) addTurns(t *Text) {
 }
 
 // StatesIn returns the other states of some rows, without those further along a trail.
-func (s *Situation) StatesIn(rows []*view.Attack) (states []hotline.Party) {
+func (s *Situation) StatesIn(rows []*words.Attack) (states []hotline.Party) {
 	for _, a := range rows {
 		states = append(append(states, a.Victims...), a.First.Other)
 	}
@@ -236,7 +235,7 @@ func (w *Writer) matter(s *Situation, m *Matter) (p Part) {
 }
 
 // answer words a line that tells a state's answer to a matter, or names who has given none.
-func (w *Writer) answer(s *Situation, m *Matter, line business.BusinessLine) Note {
+func (w *Writer) answer(s *Situation, m *Matter, line words.BusinessLine) Note {
 	a := line.Answer
 	n := Note{Text: line.Text, Due: s.dueFrom(m, a.Party)}
 	if !a.ID.IsZero() {

@@ -7,13 +7,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // writeAttention prints what needs a person, the most urgent first. Hits and findings have lines of
 // their own in the status.
 func (p *Sheet) writeAttention(v *desk.StatusView) {
-	all := view.AttentionFromStatus(v)
+	all := words.AttentionFromStatus(v)
 	var told []hotline.Party
 	for i := range all.Items {
 		it := &all.Items[i]

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // envelopeLine formats the statement in an envelope as one line.
@@ -20,7 +20,7 @@ func (p *Sheet) envelopeLine(it *desk.EnvelopeItem) string {
 }
 
 // WriteOutgoing prints the statements that wait for a party's receipt, with the file for each.
-func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now hotline.Time) {
+func (p *Sheet) WriteOutgoing(to hotline.Party, list []words.WrittenEnvelope, now hotline.Time) {
 	if len(list) == 0 {
 		p.Line(p.Say("envelope-none", "party", string(to)))
 		return
@@ -28,7 +28,7 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 	for i := range list {
 		v := &list[i]
 		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
-			"span", view.FormatDuration(time.Duration(now-v.Tendered)*time.Millisecond))
+			"span", words.FormatDuration(time.Duration(now-v.Tendered)*time.Millisecond))
 		if v.File != "" {
 			line += "  " + p.bidiIsolatedLine(v.File)
 		}
@@ -46,7 +46,7 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 
 // WriteIncoming prints the outcome of reading each envelope, and the receipt files for the courier
 // to take back.
-func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, receiptPaths []string) {
+func (p *Sheet) WriteIncoming(list []words.EnvelopeOutcome, receiptPaths []string) {
 	for i := range list {
 		o := &list[i]
 		line := p.Say(envelopeWords[o.Result], "party", string(o.Party))
@@ -55,7 +55,7 @@ func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, receiptPaths []string
 		}
 		if o.Code != "" {
 			line += "  " + p.Isolate(string(o.Code)+": "+prose.OneLine(o.Text))
-		} else if o.Result == view.EnvelopeSkipped {
+		} else if o.Result == words.EnvelopeSkipped {
 			line += "  " + p.bidiIsolatedLine(o.Text)
 		}
 		p.Line(line + "  " + p.bidiIsolatedLine(o.File))
@@ -69,8 +69,8 @@ func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, receiptPaths []string
 }
 
 // envelopeWords maps each outcome of reading an envelope to its sentence in the codebook.
-var envelopeWords = map[string]string{view.EnvelopeTaken: "envelope-taken", view.EnvelopeKnown: "envelope-known",
-	view.EnvelopeRejected:  "envelope-rejected",
-	view.EnvelopeReceipted: "envelope-receipted", view.EnvelopeRefused: "envelope-refused",
-	view.EnvelopeFile: "envelope-file", view.EnvelopeUnknown: "envelope-unknown", view.EnvelopeOther: "envelope-other",
-	view.EnvelopeSkipped: "envelope-skipped"}
+var envelopeWords = map[string]string{words.EnvelopeTaken: "envelope-taken", words.EnvelopeKnown: "envelope-known",
+	words.EnvelopeRejected:  "envelope-rejected",
+	words.EnvelopeReceipted: "envelope-receipted", words.EnvelopeRefused: "envelope-refused",
+	words.EnvelopeFile: "envelope-file", words.EnvelopeUnknown: "envelope-unknown", words.EnvelopeOther: "envelope-other",
+	words.EnvelopeSkipped: "envelope-skipped"}

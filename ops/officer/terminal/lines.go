@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // QuestionLines returns a question in two lines: its id, its author, its label and its first words,
 // then its closing time and its count.
-func (p *Sheet) QuestionLines(questionWithVotes *view.Counted) []string {
+func (p *Sheet) QuestionLines(questionWithVotes *words.Counted) []string {
 	head := p.withLabel(questionWithVotes.ID.Short()+"  "+p.party(questionWithVotes.From), questionWithVotes.Count.TLP)
 	return []string{p.Short(head+"  "+p.Formatter().FirstWords(questionWithVotes.Asks), 0),
 		"    " + p.Label("closes") + " " + p.Clock(questionWithVotes.Count.Closes) + "; " + p.Formatter().VoteSummary(questionWithVotes.Count)}
@@ -166,7 +166,7 @@ func (p *Sheet) Title(h *hotline.Header, body hotline.Body) string {
 }
 
 // WriteSent prints where a sent statement was logged, or who must sign the draft next.
-func (p *Sheet) WriteSent(x *view.Sent) {
+func (p *Sheet) WriteSent(x *words.Sent) {
 	h, v := &x.Statement.Header, x.Place
 	if v == nil {
 		id := x.Statement.ID.Short()
@@ -202,7 +202,7 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 }
 
 // PictureLine formats one party's weekly counts of sensor events as a line.
-func (p *Sheet) PictureLine(x *view.PartyPicture) string {
+func (p *Sheet) PictureLine(x *words.PartyPicture) string {
 	if x.Unreadable != "" {
 		return p.party(x.Party) + "  " + p.Say("seen-unread", "why", x.Unreadable)
 	}

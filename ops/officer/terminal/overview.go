@@ -11,17 +11,17 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // CommandFunc returns the command that does a task, or "".
-type CommandFunc func(*view.Task) string
+type CommandFunc func(*words.Task) string
 
 // WriteOverview prints the status in the words and the order of the desk: what this officer must
 // do, the attacks that go on, what is disputed or late, what others must do, and last the lines and
 // the group.
-func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command CommandFunc) {
+func (p *Sheet) WriteOverview(v *desk.StatusView, o *words.Overview, command CommandFunc) {
 	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 		p.Line(p.Text("attention.act-now"))
 	}
@@ -49,7 +49,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 func hasTask(it worklist.Item) bool { return it.Task != nil }
 
 // OpenItems returns the list of all that is open at the time of a status, for [Sheet.WriteList].
-func OpenItems(o *view.Overview, v *desk.StatusView) *worklist.List {
+func OpenItems(o *words.Overview, v *desk.StatusView) *worklist.List {
 	return worklist.NewList(o, v, v.Clock)
 }
 
@@ -155,7 +155,7 @@ func (p *Sheet) writeItem(it *worklist.Item) {
 }
 
 // WriteTasks prints tasks below a heading, or nothing if there are none.
-func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView, command CommandFunc) {
+func (p *Sheet) WriteTasks(heading string, tasks []words.Task, v *desk.StatusView, command CommandFunc) {
 	if len(tasks) > 0 {
 		p.Line(heading)
 	}
@@ -166,7 +166,7 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 }
 
 // writeTask prints one task. told holds the parties about which advice stands above it.
-func (p *Sheet) writeTask(t *view.Task, v *desk.StatusView, command CommandFunc, told *[]hotline.Party) {
+func (p *Sheet) writeTask(t *words.Task, v *desk.StatusView, command CommandFunc, told *[]hotline.Party) {
 	f := p.Formatter()
 	head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
 	// A step that rests is listed as ROUTINE, whatever its attack is.
@@ -260,7 +260,7 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 }
 
 // WriteMarked prints the cases that are disputed or late, or nothing if there are none.
-func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
+func (p *Sheet) WriteMarked(o *words.Overview, reader hotline.Party) {
 	if len(o.Marked) > 0 {
 		p.Line(p.Say("marked"))
 	}
@@ -278,7 +278,7 @@ func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 }
 
 func (p *Sheet) writeLineGroups(v *desk.StatusView) {
-	for _, g := range view.GroupLines(v.Peers) {
+	for _, g := range words.GroupLines(v.Peers) {
 		said := prose.Lines(p.Book, g.Link, len(g.Parties))
 		if said.NamesParties {
 			said.Words += " " + p.Isolate(strings.Join(hotline.Strings(g.Parties), ", "))

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Sheet prints views on a terminal or into a file, in the language of its codebook.
@@ -27,9 +27,9 @@ type Sheet struct {
 	Zone    *time.Location // zone of the local time shown after UTC; nil for UTC only
 	Verbose bool           // also print the protocol's own terms and numbers
 	Now     hotline.Time   // if not 0, a deadline also says how far away it is
-	NoAck   bool           // see view.Formatter
-	Brief   bool           // see view.Fields
-	Heading hotline.TLP    // see view.Formatter
+	NoAck   bool           // see words.Formatter
+	Brief   bool           // see words.Fields
+	Heading hotline.TLP    // see words.Formatter
 
 	widths map[string]int // cached column widths, by codebook group
 }
@@ -42,7 +42,7 @@ func NewSheet(w io.Writer, b *codebook.Book) *Sheet {
 // Write prints text with its addresses kept apart from right-to-left words. An address must not be
 // split between two calls.
 func (p *Sheet) Write(text []byte) (int, error) {
-	if _, err := io.WriteString(p.Writer, view.IsolateAddresses(string(text))); err != nil {
+	if _, err := io.WriteString(p.Writer, words.IsolateAddresses(string(text))); err != nil {
 		return 0, err
 	}
 	return len(text), nil
@@ -54,11 +54,11 @@ func (p *Sheet) Line(parts ...string) { fmt.Fprintln(p, strings.Join(parts, "  "
 // Field prints a value next to its codebook label. The value must be in the reader's language, or
 // wrapped in Unicode bidi isolates.
 func (p *Sheet) Field(label, value string) {
-	p.WriteRows(view.Row{Label: label, Name: p.Label(label), Value: value})
+	p.WriteRows(words.Row{Label: label, Name: p.Label(label), Value: value})
 }
 
 // WriteRows prints names and values in two columns, and remarks with a bullet.
-func (p *Sheet) WriteRows(rows ...view.Row) {
+func (p *Sheet) WriteRows(rows ...words.Row) {
 	width := p.columnWidth("label", 24)
 	for _, r := range rows {
 		if r.Label == "" && r.Name == "" {
@@ -82,8 +82,8 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 }
 
 // Formatter returns a formatter with the sheet's language and time zone.
-func (p *Sheet) Formatter() *view.Formatter {
-	return &view.Formatter{Book: p.Book, Zone: p.Zone, Compact: true, Plain: !p.Verbose, NoAck: p.NoAck, Heading: p.Heading}
+func (p *Sheet) Formatter() *words.Formatter {
+	return &words.Formatter{Book: p.Book, Zone: p.Zone, Compact: true, Plain: !p.Verbose, NoAck: p.NoAck, Heading: p.Heading}
 }
 
 // Clock returns a time in UTC, followed by the reader's local time.

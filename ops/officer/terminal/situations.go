@@ -7,13 +7,13 @@ import (
 
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the
 // cases that were not read.
-func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command CommandFunc) {
+func (p *Sheet) WriteAttacks(o *words.Overview, v *desk.StatusView, command CommandFunc) {
 	p.writeAttacks(situation.New(OpenItems(o, v)), v, command)
 }
 
@@ -83,7 +83,7 @@ func (p *Sheet) writeCommands(t *situation.Text, command CommandFunc) {
 		}
 		lines = append(lines, a.Commands...)
 		for _, it := range t.InLines {
-			if it.Task.Class != 0 && it.Task.Action != 0 && it.Task.IsToldBy([]view.Attack{*a}) {
+			if it.Task.Class != 0 && it.Task.Action != 0 && it.Task.IsToldBy([]words.Attack{*a}) {
 				lines = append(lines, command(it.Task))
 			}
 		}
@@ -91,7 +91,7 @@ func (p *Sheet) writeCommands(t *situation.Text, command CommandFunc) {
 			switch {
 			case line == "" || slices.Contains(lines[:n], line):
 			case len(t.Rows) > 1:
-				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*view.Attack{a}))), p.command(line))
+				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*words.Attack{a}))), p.command(line))
 			default:
 				p.Line(indent + p.command(line))
 			}

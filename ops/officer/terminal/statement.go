@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
-func (p *Sheet) newFields() *view.Fields {
+func (p *Sheet) newFields() *words.Fields {
 	fields := p.Formatter().Fields()
 	fields.Brief = p.Brief
 	return fields
@@ -48,7 +48,7 @@ func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, 
 }
 
 // foldSample replaces the sample of a flood by its size, and the command that shows it.
-func (p *Sheet) foldSample(id hotline.ID, rows []view.Row) []view.Row {
+func (p *Sheet) foldSample(id hotline.ID, rows []words.Row) []words.Row {
 	rows = slices.Clone(rows)
 	for i, r := range rows {
 		if r.Summary != "" && !p.Verbose {
@@ -67,7 +67,7 @@ func (p *Sheet) WriteSaid(h *hotline.Header, body hotline.Body) {
 // WriteUnsignedStatement is like WriteStatement for an unsigned statement. addRows supplies the
 // rows to print.
 func (p *Sheet) WriteUnsignedStatement(docs *ceremony.Documents, st *hotline.Statement,
-	addRows func(*view.Fields, *ceremony.Documents) *view.Fields) {
+	addRows func(*words.Fields, *ceremony.Documents) *words.Fields) {
 	p.writeHeading(st)
 	p.WriteRows(addRows(p.newFields(), docs).Rows...)
 }
@@ -100,7 +100,7 @@ func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowV
 
 // InboxLines returns a line for each inbox row, followed by a summary line if the row aggregates
 // several statements.
-func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
+func (p *Sheet) InboxLines(rows []words.InboxRow) (lines []string) {
 	for _, r := range rows {
 		if lines = append(lines, p.ItemLine(r.Item)); r.Folded != nil {
 			lines = append(lines, p.foldedDutiesLine(r.Folded))
@@ -110,7 +110,7 @@ func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
 }
 
 // WriteBulkAck prints every content of a review, and ends with what the officer would sign.
-func (p *Sheet) WriteBulkAck(r *view.ReviewText) {
+func (p *Sheet) WriteBulkAck(r *words.ReviewText) {
 	for _, c := range r.Contents {
 		p.Line(p.withLabel(p.Title(c.Header, nil), c.Header.TLP))
 		p.Line("  " + c.Count)
@@ -123,7 +123,7 @@ func (p *Sheet) WriteBulkAck(r *view.ReviewText) {
 	for _, line := range slices.Concat([]string{r.Title}, r.LeftOut, []string{r.Signs}) {
 		p.Line(line)
 	}
-	p.WriteRows(view.Row{Value: p.Fixed("acknowledgement")})
+	p.WriteRows(words.Row{Value: p.Fixed("acknowledgement")})
 }
 
 // WriteBody prints the fields of a body.

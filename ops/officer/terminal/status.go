@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // foldedDutiesLine returns the summary line for a row that aggregates several duties. It is
@@ -83,7 +83,7 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 	for i := range v.Peers {
 		l := &v.Peers[i]
 		if l.Link == desk.LinkNone {
-			count, since := view.CountUnacknowledgedBy(v, l.Party)
+			count, since := words.CountUnacknowledgedBy(v, l.Party)
 			line := p.Say("line-none", "party", Pad(string(l.Party), 8), "count", decimal(max(count, l.Outbox)))
 			if since != 0 {
 				line += "; " + p.Say("line-oldest") + " " + p.Clock(since)
@@ -121,7 +121,7 @@ func (p *Sheet) writeAlarms(v *desk.StatusView) {
 }
 
 // WriteLines prints a row for each line, its alarms, and a row for the path to each node.
-func (p *Sheet) WriteLines(v *view.Lines) {
+func (p *Sheet) WriteLines(v *words.Lines) {
 	rows := [][]string{p.tableHeadings("column-party", "column-state", "column-sent", "column-answered",
 		"column-ms", "column-heard", "column-missed", "column-there", "column-here", "column-confirmed")}
 	for i := range v.Lines {
@@ -245,7 +245,7 @@ func (p *Sheet) WriteWitnesses(v *desk.CosignedView, total, parties uint64, now 
 		p.Line(p.Say("cosigned", "size", decimal(v.Size), "total", decimal(total)))
 		for _, w := range v.By {
 			line := p.Say("witness", "party", string(w.Party), "time", p.Clock(w.At), "span",
-				view.FormatDuration(time.Duration(max(now-w.At, 0))*time.Millisecond))
+				words.FormatDuration(time.Duration(max(now-w.At, 0))*time.Millisecond))
 			if w.Observer {
 				line += ", " + p.Say("independent")
 			}

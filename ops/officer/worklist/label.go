@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/business"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // TaskUpTo returns a task without anything whose label is stricter than a ceiling, and reports
@@ -13,7 +12,7 @@ import (
 //
 // Only business has parts. A question remains if a position is stricter, but its count does not,
 // because a count would tell that position.
-func TaskUpTo(t *view.Task, ceiling hotline.TLP) (part *view.Task, isWhole bool) {
+func TaskUpTo(t *words.Task, ceiling hotline.TLP) (part *words.Task, isWhole bool) {
 	allows := func(label hotline.TLP) bool { return label == 0 || label >= ceiling }
 	if allows(t.TLP()) {
 		return t, true
@@ -25,7 +24,7 @@ func TaskUpTo(t *view.Task, ceiling hotline.TLP) (part *view.Task, isWhole bool)
 	part.Business = new(*t.Business)
 	part.Business.Count = nil
 	part.Business.Answers = slices.DeleteFunc(slices.Clone(t.Business.Answers),
-		func(a business.BusinessAnswer) bool { return !allows(a.Label) })
+		func(a words.BusinessAnswer) bool { return !allows(a.Label) })
 	part.Quoted = 0
 	for _, a := range part.Business.Answers {
 		part.Quoted = hotline.StrictestTLP(part.Quoted, a.Label)

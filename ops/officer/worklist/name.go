@@ -11,12 +11,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Name says in one line what an item is, so that a screen can show a kind for which it has no
-// layout. It quotes no statement. An attack has [view.Formatter.AttackText].
-func (it *Item) Name(f *view.Formatter) string {
+// layout. It quotes no statement. An attack has [words.Formatter.AttackText].
+func (it *Item) Name(f *words.Formatter) string {
 	switch x := it.Notice; {
 	case it.Task != nil:
 		return f.TaskName(it.Task)
@@ -41,7 +41,7 @@ func (it *Item) Name(f *view.Formatter) string {
 
 // SayOlderBusiness returns a sentence for each party of which older business was not read. That
 // forbids no calm, or one party could deny it for ever.
-func (l *List) SayOlderBusiness(f *view.Formatter) (lines []string) {
+func (l *List) SayOlderBusiness(f *words.Formatter) (lines []string) {
 	for _, p := range slices.Sorted(maps.Keys(l.OlderBusiness)) {
 		lines = append(lines, f.Text("console.business-older", "party", f.PartyName(p), "count", strconv.Itoa(l.OlderBusiness[p])))
 	}

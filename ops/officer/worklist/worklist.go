@@ -14,8 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/business"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // ItemKind says what an item is, and so which of its fields are set.
@@ -78,12 +77,12 @@ type Item struct {
 	// Follows is set for a report that is due after another one of the same party and case.
 	Follows bool
 	// Flood is set for each of several answers to one flood that ring. They are one alarm.
-	Flood *view.AttackCard
+	Flood *words.AttackCard
 
-	Task   *view.Task
-	Attack *view.Attack // see [view.FoldCards]
-	Marked *view.MarkedCase
-	Unsent *view.UnsentList
+	Task   *words.Task
+	Attack *words.Attack // see [words.FoldCards]
+	Marked *words.MarkedCase
+	Unsent *words.UnsentList
 	Notice *desk.Item
 
 	isOwn bool // the task is this officer's to do
@@ -91,7 +90,7 @@ type Item struct {
 
 // List is all that is open under one convention. The overview says what it may lack.
 type List struct {
-	*view.Overview
+	*words.Overview
 	Items []Item // by section, and in each the most urgent first
 	// InRows holds the tasks that the rows of attacks stand for. They are not among Items.
 	InRows []Item
@@ -107,10 +106,10 @@ func (l *List) Self() hotline.Party { return l.self }
 func (l *List) Now() hotline.Time { return l.now }
 
 // NewList makes the list from the parts that were read for a status. now is the group's time.
-func NewList(o *view.Overview, status *desk.StatusView, now hotline.Time) *List {
+func NewList(o *words.Overview, status *desk.StatusView, now hotline.Time) *List {
 	l := &List{Overview: o, self: status.Party, now: now}
 	l.Items = Alarms(&o.Agenda, o.Attacks)
-	rows := view.FoldCards(o.Attacks)
+	rows := words.FoldCards(o.Attacks)
 	for n := range rows {
 		a := &rows[n]
 		l.add(Item{Kind: AttackItem, Attack: a, Status: a.Status, Precedence: a.Precedence, TLP: a.TLP, Case: &a.ID})
@@ -134,7 +133,7 @@ func NewList(o *view.Overview, status *desk.StatusView, now hotline.Time) *List 
 
 // CountMessages returns for how many messages a task to acknowledge stands. A correction counts
 // once.
-func CountMessages(t *view.Task) uint64 {
+func CountMessages(t *words.Task) uint64 {
 	if t.Correction != nil {
 		return 1
 	}
@@ -143,9 +142,9 @@ func CountMessages(t *view.Task) uint64 {
 
 // Alarms returns only the items that ring, the most urgent first. The answers to a flood follow the
 // other alarms of their urgency, so that they push none out of sight. attacks may be out of date.
-func Alarms(a *view.Agenda, attacks []view.Attack) (items []Item) {
-	l := &List{Overview: &view.Overview{Agenda: *a}}
-	answers := map[*view.AttackCard]int{}
+func Alarms(a *words.Agenda, attacks []words.Attack) (items []Item) {
+	l := &List{Overview: &words.Overview{Agenda: *a}}
+	answers := map[*words.AttackCard]int{}
 	for n := range a.Alarms {
 		answers[floodOf(&a.Alarms[n], attacks)]++
 	}
@@ -164,20 +163,20 @@ func Alarms(a *view.Agenda, attacks []view.Attack) (items []Item) {
 		return 0
 	}
 	slices.SortStableFunc(l.Items, func(x, y Item) int {
-		return cmp.Or(view.CompareUrgency(x.Task, y.Task), place(x)-place(y))
+		return cmp.Or(words.CompareUrgency(x.Task, y.Task), place(x)-place(y))
 	})
 	return l.Items
 }
 
 // floodOf returns the flood of ours to which a task is one state's answer, or nil. A warning, a
 // request or a correction in such a case is news of its own.
-func floodOf(t *view.Task, attacks []view.Attack) *view.AttackCard {
+func floodOf(t *words.Task, attacks []words.Attack) *words.AttackCard {
 	isAnswer := t.Class == hotline.DutyAcknowledge && t.Header != nil && t.Body != nil && t.Correction == nil &&
 		(t.Header.Kind == hotline.KindReply || t.Header.Kind == hotline.KindText)
 	if !isAnswer || t.Case == nil || t.Item.AllCases {
 		return nil
 	}
-	if n := slices.IndexFunc(attacks, func(a view.Attack) bool { return a.ID == *t.Case }); n >= 0 {
+	if n := slices.IndexFunc(attacks, func(a words.Attack) bool { return a.ID == *t.Case }); n >= 0 {
 		return attacks[n].Card
 	}
 	return nil
@@ -188,12 +187,12 @@ func (l *List) add(it Item) {
 	l.Items = append(l.Items, it)
 }
 
-func itemOf(k ItemKind, t *view.Task) Item {
+func itemOf(k ItemKind, t *words.Task) Item {
 	return Item{Kind: k, Task: t, Status: t.Status, Precedence: PrecedenceOf(t), TLP: t.TLP(), Case: t.Case}
 }
 
 // addTasks adds the tasks that do not ring, and the open business. rows are the attacks, folded.
-func (l *List) addTasks(rows []view.Attack) {
+func (l *List) addTasks(rows []words.Attack) {
 	var items, resting []Item
 	for n := range l.Tasks {
 		items = append(items, l.taskItem(TaskItem, &l.Tasks[n], true))
@@ -218,7 +217,7 @@ func (l *List) addTasks(rows []view.Attack) {
 	markFollowingReports(items)
 	slices.SortStableFunc(items, func(x, y Item) int { return CompareTasks(&x, &y) })
 	for _, it := range slices.Concat(items, resting) {
-		isOnCard := slices.ContainsFunc(rows, func(a view.Attack) bool { return a.Card.Holds(it.Task) })
+		isOnCard := slices.ContainsFunc(rows, func(a words.Attack) bool { return a.Card.Holds(it.Task) })
 		if it.Kind == TaskItem && (isOnCard || it.Task.IsToldBy(l.Attacks)) {
 			l.InRows = append(l.InRows, it)
 		} else {
@@ -227,7 +226,7 @@ func (l *List) addTasks(rows []view.Attack) {
 	}
 }
 
-func (l *List) taskItem(k ItemKind, t *view.Task, isOwn bool) Item {
+func (l *List) taskItem(k ItemKind, t *words.Task, isOwn bool) Item {
 	it := itemOf(k, t)
 	it.isOwn = isOwn
 	it.Section = l.sectionOf(&it)
@@ -236,15 +235,15 @@ func (l *List) taskItem(k ItemKind, t *view.Task, isOwn bool) Item {
 
 // isAbout reports whether a task is our one duty to answer the call or the request for help of a
 // row. After an interim answer, that is the duty's subject.
-func isAbout(duty, row *view.Task) bool {
-	isReply := func(a business.BusinessAnswer) bool { return a.ID == duty.Subject }
+func isAbout(duty, row *words.Task) bool {
+	isReply := func(a words.BusinessAnswer) bool { return a.ID == duty.Subject }
 	isAnswer := duty.Class == hotline.DutyConsult || duty.Class == hotline.DutyAssist
 	return isAnswer && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
 		(duty.Subject == row.Subject || slices.ContainsFunc(row.Business.Answers, isReply))
 }
 
 // withBusiness returns a duty that says all that a row of business does.
-func withBusiness(duty view.Task, row *view.Task) *view.Task {
+func withBusiness(duty words.Task, row *words.Task) *words.Task {
 	duty.Subject, duty.Header, duty.Body = row.Subject, row.Header, row.Body
 	duty.Business, duty.Quoted = row.Business, row.Quoted
 	return &duty
@@ -269,11 +268,11 @@ func CompareTasks(x, y *Item) int {
 	case x.Section != y.Section:
 		return cmp.Compare(x.Section, y.Section)
 	case x.Section == LaterSection:
-		return view.CompareDeadlines(a, b)
+		return words.CompareDeadlines(a, b)
 	case x.Section == OursSection && a.Rank != b.Rank:
 		return a.Rank - b.Rank
 	}
-	return cmp.Or(view.CompareUrgency(a, b), view.CompareDeadlines(a, b))
+	return cmp.Or(words.CompareUrgency(a, b), words.CompareDeadlines(a, b))
 }
 
 // markFollowingReports sets Follows, and sorts the items by deadline.
@@ -283,7 +282,7 @@ func markFollowingReports(items []Item) {
 		by hotline.Party // "" for our party
 	}
 	seen := map[debt]bool{}
-	slices.SortStableFunc(items, func(x, y Item) int { return view.CompareDeadlines(x.Task, y.Task) })
+	slices.SortStableFunc(items, func(x, y Item) int { return words.CompareDeadlines(x.Task, y.Task) })
 	for n := range items {
 		t := items[n].Task
 		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(casefile.ReportDuties, t.Class) {
@@ -302,7 +301,7 @@ func markFollowingReports(items []Item) {
 func (l *List) addNotices(status *desk.StatusView) {
 	hits := &desk.Item{Cause: desk.CauseHit, DutyRow: desk.DutyRow{Count: status.Triage}}
 	var notices []Item
-	items := view.AttentionFromStatus(status).Items
+	items := words.AttentionFromStatus(status).Items
 	for n := range items {
 		x := &items[n]
 		it := Item{Kind: NoticeItem, Notice: x, Status: x.Duty.Status, Precedence: x.Duty.Precedence, Case: x.Duty.Case}
@@ -338,15 +337,15 @@ func IsNotice(x *desk.Item) bool {
 // hasAdmission reports whether a row of business stands for the admission about which the group has
 // paged.
 func (l *List) hasAdmission(x *desk.Item) bool {
-	return x.Cause == "admission" && x.Count <= 1 && x.Duty.Case != nil && slices.ContainsFunc(l.Business, func(t view.Task) bool {
+	return x.Cause == "admission" && x.Count <= 1 && x.Duty.Case != nil && slices.ContainsFunc(l.Business, func(t words.Task) bool {
 		return t.Header.Kind == hotline.KindAdmission && t.Peer == x.Duty.Peer && *t.Case == *x.Duty.Case
 	})
 }
 
 // hasTask reports whether a task stands for a draft.
 func (l *List) hasTask(draft *desk.Item) bool {
-	isDraft := func(t view.Task) bool { return t.Subject == draft.Duty.Subject }
-	standsFor := func(t view.Task) bool {
+	isDraft := func(t words.Task) bool { return t.Subject == draft.Duty.Subject }
+	standsFor := func(t words.Task) bool {
 		return isDraft(t) || slices.ContainsFunc(t.Parts, isDraft) || slices.ContainsFunc(t.Together, isDraft)
 	}
 	return slices.ContainsFunc(l.Alarms, standsFor) || slices.ContainsFunc(l.Tasks, standsFor) ||
@@ -368,7 +367,7 @@ func (l *List) Without(omit func(Item) bool) *List {
 }
 
 // WithoutAlarms returns the list without the alarms that a screen shows in another place.
-func (l *List) WithoutAlarms(isShown func(view.Task) bool) *List {
+func (l *List) WithoutAlarms(isShown func(words.Task) bool) *List {
 	return l.Without(func(it Item) bool { return it.Rings && isShown(*it.Task) })
 }
 

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/node/page"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // newSink returns the sink for a target's kind.
@@ -36,9 +36,9 @@ func (webhook) caughtUp() error            { return nil }
 func (webhook) accepts(*client.Event) bool { return true }
 
 func (w webhook) deliver(ctx context.Context, it *outgoingStatement) error {
-	post := map[string]any{"event": view.JSONValue(it.event)}
+	post := map[string]any{"event": words.JSONValue(it.event)}
 	if st := it.statement; st != nil {
-		post["header"], post["body"] = view.JSONValue(st.Header), view.BodyJSONValue(st.Body)
+		post["header"], post["body"] = words.JSONValue(st.Header), words.BodyJSONValue(st.Body)
 	} else {
 		post["unreadable"] = it.unreadable
 	}

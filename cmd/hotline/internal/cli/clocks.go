@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // skew returns the whole minutes between two readings of clocks, or 0 if they count as the same.
@@ -29,7 +29,7 @@ func (s *Session) CompareClocks(logged hotline.Time) {
 }
 
 // CompareClocksAfter is CompareClocks for the last statement that has just been logged.
-func (s *Session) CompareClocksAfter(sent []*view.Sent) {
+func (s *Session) CompareClocksAfter(sent []*words.Sent) {
 	for _, x := range slices.Backward(sent) {
 		if x.Place != nil && x.Place.Time != 0 && !x.Place.Existing {
 			s.CompareClocks(x.Place.Time)
@@ -46,5 +46,5 @@ func DescribeDrift(b *codebook.Book, drift hotline.Time, r *ready.Report) string
 	}) {
 		return ""
 	}
-	return b.Text("console.clock-wrong", "span", view.FormatDuration(time.Duration(drift).Abs()*time.Millisecond))
+	return b.Text("console.clock-wrong", "span", words.FormatDuration(time.Duration(drift).Abs()*time.Millisecond))
 }

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/recovery"
 	"example.org/hotline/ops/setup"
@@ -283,7 +283,7 @@ func newRecoverExportCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.PrintJSONOrTextf(map[string]any{"dir": args[1], "size": c.Size, "root": view.JSONValue(c.Root)},
+			return a.PrintJSONOrTextf(map[string]any{"dir": args[1], "size": c.Size, "root": words.JSONValue(c.Root)},
 				"%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
 		},

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // newAckCmd returns the command with which an officer signs that they have seen a statement.
@@ -77,7 +77,7 @@ func newAckCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		open, _ := view.WaitingRows(v)
+		open, _ := words.WaitingRows(v)
 		if len(open) == 0 {
 			return fault.Refuse(hotline.CodeNotOwed, "hotline status lists what else needs a person",
 				"no statement waits for an acknowledgement")
@@ -128,7 +128,7 @@ func confirmReview(ctx context.Context, s *cli.Session, r *officer.BulkAck) erro
 		p.Line(formatAcknowledgedCount(s, r, ids))
 		return err
 	}
-	result := map[string]any{"from": prose.JoinParties(r.Senders()), "statements": view.JSONValue(ids)}
+	result := map[string]any{"from": prose.JoinParties(r.Senders()), "statements": words.JSONValue(ids)}
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(formatAcknowledgedCount(s, r, ids)) })
 }
 
@@ -168,9 +168,9 @@ func acknowledge(ctx context.Context, s *cli.Session, id string, note *hotline.N
 	sent := a.Sent()
 	result := viewing.SentStatementJSON(sent)
 	result["cautions"] = viewing.CautionsJSON(r)
-	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.JSONValue(h.Kind),
-		"from": string(h.From), "status": view.JSONValue(h.Status),
-		"precedence": view.JSONValue(h.Precedence), "tlp": st.Label().String(),
+	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": words.JSONValue(h.Kind),
+		"from": string(h.From), "status": words.JSONValue(h.Status),
+		"precedence": words.JSONValue(h.Precedence), "tlp": st.Label().String(),
 		"words": s.NewPrinter(s.Out).Formatter().FirstWords(body)}
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteSent(sent)

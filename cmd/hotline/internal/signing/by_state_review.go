@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // This file shows the table of an act with many states to its drafter and its releaser, and then
@@ -166,7 +166,7 @@ func releaseByState(ctx context.Context, s *cli.Session, r *flood.Release, yes b
 // showTable prints what became of each state, and returns a failure if one has failed. result holds
 // further fields for the JSON.
 func showTable(s *cli.Session, t *flood.Table, result map[string]any) error {
-	var sent, placed []*view.Sent
+	var sent, placed []*words.Sent
 	states := []map[string]any{}
 	for _, l := range t.Lines {
 		state := map[string]any{"party": l.Party, "step": l.Step, "ticked": l.Ticked, "sources": l.Sources, "count": l.Count,
@@ -189,10 +189,10 @@ func showTable(s *cli.Session, t *flood.Table, result map[string]any) error {
 		states = append(states, state)
 	}
 	result["states"], result["notes"], result["cautions"] = states, t.Notes, viewing.CautionsJSON(t.Review)
-	sent = slices.DeleteFunc(sent, func(x *view.Sent) bool { return x == nil })
+	sent = slices.DeleteFunc(sent, func(x *words.Sent) bool { return x == nil })
 
 	// The new drafts come first, because older ones may belong to another release.
-	waiting := slices.DeleteFunc(slices.Concat(sent, placed), func(x *view.Sent) bool { return x.Place != nil })
+	waiting := slices.DeleteFunc(slices.Concat(sent, placed), func(x *words.Sent) bool { return x.Place != nil })
 	if len(waiting) > 0 {
 		result["release"] = waiting[0].Statement.ID.String()
 	}

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -251,10 +251,10 @@ func importSensorFile(ctx context.Context, s *cli.Session, path string, flags *s
 		err = s.PrintJSONOrText(map[string]any{
 			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
 			"broken": report.Broken, "refused": report.Refused, "below": report.Below,
-			"hits": view.JSONValue(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
-			"no_offset": report.NoOffset, "zone": flags.opt.Zone.String(), "problems": view.JSONValue(report.Problems),
-			"receipts": view.JSONValue(receipts), "omitted": view.JSONValue(report.Omitted),
-			"no_seconds": report.NoSeconds, "settled": view.JSONValue(settled),
+			"hits": words.JSONValue(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
+			"no_offset": report.NoOffset, "zone": flags.opt.Zone.String(), "problems": words.JSONValue(report.Problems),
+			"receipts": words.JSONValue(receipts), "omitted": words.JSONValue(report.Omitted),
+			"no_seconds": report.NoSeconds, "settled": words.JSONValue(settled),
 		}, nil)
 	} else {
 		writeSensorReport(s.NewPrinter(s.Out), &report, flags, list, queued, settled, receipts)

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -78,7 +78,7 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 			}
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
-				"steps": view.JSONValue(s.Steps), "expect": view.JSONValue(s.Expect), "pass": view.JSONValue(s.Pass)}
+				"steps": words.JSONValue(s.Steps), "expect": words.JSONValue(s.Expect), "pass": words.JSONValue(s.Pass)}
 			return a.PrintJSONOrSheet(view, func(p *terminal.Sheet) { PrintDrillScript(a, p, s) })
 		},
 	}
@@ -246,7 +246,7 @@ func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
 func showEvaluation(s *cli.Session, v *drill.Evaluation) error {
-	err := s.PrintJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { WriteEvaluation(p, v) })
+	err := s.PrintJSONOrSheet(words.JSONValue(v), func(p *terminal.Sheet) { WriteEvaluation(p, v) })
 	if err == nil && !v.AllMet {
 		err = fault.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
 			"%d of %d expectations are met", v.OnTime, v.Judged)

@@ -22,7 +22,7 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
@@ -147,7 +147,7 @@ func promptQuestion(s *cli.Session, p *terminal.Sheet, q *guide.Question) ([]str
 	fmt.Fprintln(p, p.Text(q.Label))
 	for i, c := range q.Choices {
 		if q.Name == schema.Always {
-			c.Words = view.TranslateDecisionText(p.Book, &s.Convention().Convention, c.Answer)
+			c.Words = words.TranslateDecisionText(p.Book, &s.Convention().Convention, c.Answer)
 		}
 		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
 	}
@@ -269,7 +269,7 @@ func promptOptions(s *cli.Session, first string) ([]string, error) {
 // promptDecisionQuestions asks the convention's decision questions.
 func promptDecisionQuestions(s *cli.Session, p *terminal.Sheet, q *guide.Question) (list []string, err error) {
 	for i, text := range q.Asks {
-		text = view.TranslateDecisionText(p.Book, &s.Convention().Convention, text)
+		text = words.TranslateDecisionText(p.Book, &s.Convention().Convention, text)
 		for {
 			answer, err := s.PromptLine(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
 			if err != nil {

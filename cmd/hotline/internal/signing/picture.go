@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // newPictureCmd returns the commands for the shared situation picture. Without a subcommand it
@@ -31,7 +31,7 @@ func newPictureCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.PrintJSONOrSheet(map[string]any{"picture": view.BodyJSONValue(of)},
+		return s.PrintJSONOrSheet(map[string]any{"picture": words.BodyJSONValue(of)},
 			func(p *terminal.Sheet) { writeOurCounts(p, of) })
 	})
 	return cmd
@@ -84,7 +84,7 @@ func newPictureShowCmd(a *cli.App, week *string) *cobra.Command {
 		for i := range list {
 			result := map[string]any{"party": list[i].Party, "sent": int64(list[i].Sent), "picture": nil}
 			if list[i].Picture != nil {
-				result["picture"] = view.BodyJSONValue(list[i].Picture)
+				result["picture"] = words.BodyJSONValue(list[i].Picture)
 			}
 			if why := list[i].Unreadable; why != "" {
 				result["unreadable"] = why

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // newQuestionCmd returns the command group for questions put to the convention's parties, with ask
@@ -41,7 +41,7 @@ func newQuestionCmd(a *cli.App, ask *cobra.Command) *cobra.Command {
 		if *disclose != "" {
 			return discloseQuestionAndPositions(ctx, s, count, *disclose, *yes)
 		}
-		view := map[string]any{"header": view.JSONValue(st.Header), "body": view.BodyJSONValue(asks),
+		view := map[string]any{"header": words.JSONValue(st.Header), "body": words.BodyJSONValue(asks),
 			"signatures": s.Profile().SignatureStatus(st), "count": newLabelledCount(count)}
 		return s.PrintJSONOrSheet(view, func(p *terminal.Sheet) {
 			p.Line(p.Formatter().Fields().AddVoteResult(count, s.Time()).Rows[0].Value, p.Isolate(count.TLP.String()))

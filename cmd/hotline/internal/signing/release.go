@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newReleaseCmd(a *cli.App) *cobra.Command {
@@ -175,7 +175,7 @@ func listDrafts(ctx context.Context, s *cli.Session) error {
 	for i := range list {
 		d := &list[i]
 		result = append(result, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since),
-			"header":    view.JSONValue(d.Statement.Header),
+			"header":    words.JSONValue(d.Statement.Header),
 			"waits_for": s.Profile().Author(english, s.Party(), d.Next()),
 			"expired":   d.Expired(s.Time())})
 	}

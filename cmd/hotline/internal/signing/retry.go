@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newRetryCmd(a *cli.App) *cobra.Command {
@@ -52,7 +52,7 @@ func newRetryCmd(a *cli.App) *cobra.Command {
 
 func resubmitPending(ctx context.Context, s *cli.Session) error {
 	places, tried, failed := s.Signer().ResubmitPending(ctx)
-	err := s.PrintJSONOrText(view.JSONValue(places), func(w io.Writer) {
+	err := s.PrintJSONOrText(words.JSONValue(places), func(w io.Writer) {
 		for _, v := range places {
 			if v.Index == 0 {
 				fmt.Fprintf(w, "%s is a draft: %s lists the drafts that wait\n", v.ID, s.Command("hotline release"))

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newTriageCmd(a *cli.App) *cobra.Command {
@@ -38,8 +38,8 @@ func newTriageCmd(a *cli.App) *cobra.Command {
 				drafts[key] = d.Statement.ID.String()
 			}
 			adopted := s.Log().AdoptedHits(ctx, hits)
-			result := map[string]any{"hits": view.JSONValue(hits), "lost": lost, "asked": drafts,
-				"adopted": view.JSONValue(adopted)}
+			result := map[string]any{"hits": words.JSONValue(hits), "lost": lost, "asked": drafts,
+				"adopted": words.JSONValue(adopted)}
 			return s.PrintJSONOrSheet(result,
 				func(p *terminal.Sheet) {
 					for i := range hits {

@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const warnHelp = `Signs the detection, the assessment and the draft of the alert in one act. A releaser then sends the
@@ -362,7 +362,7 @@ func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.Sig
 
 // partialWarningError returns the error for a warning that stopped midway. If anything may have
 // been sent, the exit code must not say that nothing was done.
-func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
+func partialWarningError(w *officer.Warning, sent []*words.Sent, cause error) error {
 	f := *fault.Explain(cause)
 	isStopped := f.Case != "" // nothing is in doubt about what was sent
 	if isStopped || len(sent) == 0 && f.Effect != fault.Unknown {
@@ -379,7 +379,7 @@ func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) err
 }
 
 // showSentWarning prints where each statement of the warning now is, and what comes next.
-func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningReview, sent []*view.Sent) error {
+func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningReview, sent []*words.Sent) error {
 	s.CompareClocksAfter(sent)
 	all := slices.Concat(w.Done, w.Steps)
 	var statements []map[string]any

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newWithdrawCmd(a *cli.App) *cobra.Command {
@@ -58,7 +58,7 @@ func withdrawAllStates(ctx context.Context, s *cli.Session, id string) error {
 	if len(ids) == 0 {
 		return failed
 	}
-	return cmp.Or(failed, s.PrintJSONOrSheet(map[string]any{"drafts": view.JSONValue(ids)}, func(p *terminal.Sheet) {
+	return cmp.Or(failed, s.PrintJSONOrSheet(map[string]any{"drafts": words.JSONValue(ids)}, func(p *terminal.Sheet) {
 		for _, id := range ids {
 			p.Line(p.Say("draft-withdrawn", "id", id.Short()))
 		}

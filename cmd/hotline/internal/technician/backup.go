@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -56,7 +56,7 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err
 		}
-		told := map[string]any{"dir": args[0], "size": b.Size, "root": view.JSONValue(b.Root), "files": len(kept),
+		told := map[string]any{"dir": args[0], "size": b.Size, "root": words.JSONValue(b.Root), "files": len(kept),
 			"reused": previous.reused}
 		return s.PrintJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0],

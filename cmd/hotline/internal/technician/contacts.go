@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newContactsCmd(a *cli.App) *cobra.Command {
@@ -61,7 +61,7 @@ func newContactsFetchCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.PrintJSONOrText(map[string]any{"contacts": view.JSONValue(found)}, func(w io.Writer) {
+		return s.PrintJSONOrText(map[string]any{"contacts": words.JSONValue(found)}, func(w io.Writer) {
 			for _, c := range list {
 				fmt.Fprintln(w, c.Party, c.Line())
 			}

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // newEnvelopeCmd returns the commands that carry statements and receipts as files while a line is
@@ -55,7 +55,7 @@ func newEnvelopeWriteCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.PrintJSONOrSheet(view.JSONValue(list), func(p *terminal.Sheet) { p.WriteOutgoing(to, list, s.Time()) })
+		return s.PrintJSONOrSheet(words.JSONValue(list), func(p *terminal.Sheet) { p.WriteOutgoing(to, list, s.Time()) })
 	})
 	return cmd
 }
@@ -75,7 +75,7 @@ func newEnvelopeReadCmd(a *cli.App) *cobra.Command {
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		list, files, err := s.Courier().ReadEnvelopes(ctx, args, cmp.Or(answers, dirOrParent(args[0])))
 		tried := slices.DeleteFunc(slices.Clone(list),
-			func(o view.EnvelopeOutcome) bool { return o.Result == view.EnvelopeSkipped })
+			func(o words.EnvelopeOutcome) bool { return o.Result == words.EnvelopeSkipped })
 		if len(tried) == 0 && err == nil {
 			err = fault.Refuse(hotline.CodeNotFound, "name the directory, mail or archive that holds them",
 				"no envelope is in %s", strings.Join(args, ", "))
@@ -83,7 +83,7 @@ func newEnvelopeReadCmd(a *cli.App) *cobra.Command {
 		if len(list) == 0 {
 			return err
 		}
-		view := map[string]any{"envelopes": view.JSONValue(list), "answers": append([]string{}, files...)}
+		view := map[string]any{"envelopes": words.JSONValue(list), "answers": append([]string{}, files...)}
 		return errors.Join(s.PrintJSONOrSheet(view, func(p *terminal.Sheet) {
 			p.WriteIncoming(list, files)
 			if s.Profile().Offline() {
@@ -104,10 +104,10 @@ func dirOrParent(path string) string {
 
 // refusedEnvelopesError returns an error that names the refused envelopes, or nil if there are
 // none.
-func refusedEnvelopesError(list []view.EnvelopeOutcome) error {
+func refusedEnvelopesError(list []words.EnvelopeOutcome) error {
 	var names []string
-	refused := slices.DeleteFunc(slices.Clone(list), func(o view.EnvelopeOutcome) bool {
-		return o.Result != view.EnvelopeRefused && o.Result != view.EnvelopeUnknown
+	refused := slices.DeleteFunc(slices.Clone(list), func(o words.EnvelopeOutcome) bool {
+		return o.Result != words.EnvelopeRefused && o.Result != words.EnvelopeUnknown
 	})
 	for _, o := range refused {
 		names = append(names, filepath.Base(o.File))
@@ -118,7 +118,7 @@ func refusedEnvelopesError(list []view.EnvelopeOutcome) error {
 	first := refused[0]
 	next := "ask the sender to write it again"
 	switch {
-	case first.Code == hotline.CodeBusy || first.Result == view.EnvelopeUnknown:
+	case first.Code == hotline.CodeBusy || first.Result == words.EnvelopeUnknown:
 		next = "read the same envelopes again in a minute: the log takes each statement once"
 	case first.Code == hotline.CodeMalformed || first.Code == hotline.CodeTooLarge:
 		next = "do what the line of each file says, or ask the sender to write it again"
@@ -160,7 +160,7 @@ func newEnvelopeStatusCmd(a *cli.App) *cobra.Command {
 					return err
 				}
 				all = append(all, map[string]any{"party": peers[i].Party, "link": peers[i].Link,
-					"waiting": view.JSONValue(list)})
+					"waiting": words.JSONValue(list)})
 				p.WriteOutgoing(peers[i].Party, list, s.Time())
 			}
 			return s.PrintJSONOrTextf(all, "%s", text.String())

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newEventsCmd(a *cli.App) *cobra.Command {
@@ -42,7 +42,7 @@ func newEventsCmd(a *cli.App) *cobra.Command {
 				return nil // an interrupt is the usual end
 			case err != nil:
 			case s.JSON:
-				err = json.NewEncoder(s.Out).Encode(view.JSONValue(e))
+				err = json.NewEncoder(s.Out).Encode(words.JSONValue(e))
 			default:
 				_, err = fmt.Fprintf(s.Out, "%s  %s\n", prose.OneLine(e.Cursor), p.EventLine(&e))
 			}

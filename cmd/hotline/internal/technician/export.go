@@ -21,7 +21,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newExportCmd(a *cli.App) *cobra.Command {
@@ -73,11 +73,11 @@ func newExportCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
-			"pair": pair, "case": inCase, "cosigned": view.JSONValue(log.View),
+		told := map[string]any{"dir": args[0], "size": c.Size, "root": words.JSONValue(c.Root),
+			"pair": pair, "case": inCase, "cosigned": words.JSONValue(log.View),
 			"reused": previous.reused}
 		if rotaUntil != 0 {
-			told["rota_until"] = view.JSONValue(rotaUntil)
+			told["rota_until"] = words.JSONValue(rotaUntil)
 		}
 		var forks savedForks
 		if withProofs {

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ladder"
 )
 
@@ -172,7 +172,7 @@ func newLadderCheckCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.PrintJSONOrText(view.JSONValue(l), func(w io.Writer) {
+		return a.PrintJSONOrText(words.JSONValue(l), func(w io.Writer) {
 			WriteLadder(w, l, *watches)
 			if in.Directory == nil {
 				fmt.Fprintln(w, "officers and terms were not checked: there are no settings here")
@@ -270,7 +270,7 @@ func printCalendar(a *cli.App, l *hotline.Ladder, seat string) error {
 
 func showLadder(a *cli.App, l *hotline.Ladder, terms *hotline.Terms, previewTime string, listShifts bool) error {
 	if previewTime == "" {
-		return a.PrintJSONOrText(view.JSONValue(l), func(w io.Writer) { WriteLadder(w, l, listShifts) })
+		return a.PrintJSONOrText(words.JSONValue(l), func(w io.Writer) { WriteLadder(w, l, listShifts) })
 	}
 	t, err := a.ParseTime(previewTime)
 	if err != nil {
@@ -279,7 +279,7 @@ func showLadder(a *cli.App, l *hotline.Ladder, terms *hotline.Terms, previewTime
 	climbs := ladder.Preview(l, terms, t)
 	now := a.NowMillis()
 	forgetEarlierWatches(climbs, min(l.From, now))
-	return a.PrintJSONOrText(view.JSONValue(climbs), func(w io.Writer) {
+	return a.PrintJSONOrText(words.JSONValue(climbs), func(w io.Writer) {
 		fmt.Fprintf(w, "duties that open at %s and stay undone\n", prose.Clock(t))
 		if t < now-hotline.Time(time.Minute.Milliseconds()) {
 			fmt.Fprintln(w, "that time is past, and another ladder may have been in force: this does not show who was paged")
@@ -438,7 +438,7 @@ func writeEscalationPreview(w io.Writer, c *ladder.Climb) {
 		of = c.Precedence.String()
 	}
 	fmt.Fprintf(w, "%s: %s, %s, within %s\n", side, c.Duty, of,
-		view.FormatDuration(time.Duration(c.Term)*time.Millisecond))
+		words.FormatDuration(time.Duration(c.Term)*time.Millisecond))
 	for _, s := range c.Steps {
 		var people []string
 		for _, x := range s.Wakes {
@@ -453,7 +453,7 @@ func writeEscalationPreview(w io.Writer, c *ladder.Climb) {
 		}
 		fmt.Fprintf(w, "  %s  %-12s %s", prose.Clock(s.Due), prose.OneLine(s.Office), strings.Join(people, ", "))
 		if s.Again > 0 {
-			fmt.Fprintf(w, "  again every %s", view.FormatDuration(time.Duration(s.Again)*time.Millisecond))
+			fmt.Fprintf(w, "  again every %s", words.FormatDuration(time.Duration(s.Again)*time.Millisecond))
 		}
 		if s.Overdue {
 			fmt.Fprint(w, "  OVERDUE")

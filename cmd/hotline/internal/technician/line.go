@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newLineCmd(a *cli.App) *cobra.Command {
@@ -44,7 +44,7 @@ func newLineCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			lines := view.Lines{Node: v.Node, Clock: v.Clock}
+			lines := words.Lines{Node: v.Node, Clock: v.Clock}
 			if lines.Lines, err = selectLines(v.Peers, args, "hotline line lists the lines"); err != nil {
 				return err
 			}
@@ -52,7 +52,7 @@ func newLineCmd(a *cli.App) *cobra.Command {
 			if lines.Paths, err = s.Client.Paths(ctx, desk.PathsRequest{Party: only}); err != nil {
 				return err
 			}
-			return s.PrintJSONOrSheet(view.JSONValue(&lines), func(p *terminal.Sheet) { p.WriteLines(&lines) })
+			return s.PrintJSONOrSheet(words.JSONValue(&lines), func(p *terminal.Sheet) { p.WriteLines(&lines) })
 		}),
 	}
 	cmd.Flags().BoolVar(&test, "test", false, "send a TEST to PARTY and wait for its receipt")

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -98,7 +98,7 @@ func newNetworksFetchCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 		}
-		return s.PrintJSONOrText(map[string]any{"networks": view.JSONValue(found)}, func(w io.Writer) {
+		return s.PrintJSONOrText(map[string]any{"networks": words.JSONValue(found)}, func(w io.Writer) {
 			for _, p := range slices.Sorted(maps.Keys(found)) {
 				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, prose.Clock(found[p].Sent),
 					strings.Count(string(found[p].Networks), "\n"))

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // proofFile holds the output paths for a proof and its log entry. An empty path writes no file.
@@ -171,7 +171,7 @@ func writeProofFiles(s *cli.Session, v *desk.ProofView, log *officer.VerifiedLog
 		}
 	}
 	told := map[string]any{"origin": head.Origin, "index": v.Index, "size": head.Size,
-		"leaf": hex.EncodeToString(leaf[:]), "witnesses": view.JSONValue(log.Witnesses), "proof": string(v.Proof)}
+		"leaf": hex.EncodeToString(leaf[:]), "witnesses": words.JSONValue(log.Witnesses), "proof": string(v.Proof)}
 	if f.outside {
 		told["outside_witnesses"] = outside
 	}

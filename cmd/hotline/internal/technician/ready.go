@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/instrument"
 )
 
@@ -131,7 +131,7 @@ func CheckAmendments(ctx context.Context, report *ready.Report, s *cli.Session, 
 func checkLost(ctx context.Context, report *ready.Report, s *cli.Session) {
 	switch lost, err := s.Reader().Lost(ctx); {
 	case len(lost) > 0:
-		addFinding(report, s, view.LostFinding(lost))
+		addFinding(report, s, words.LostFinding(lost))
 	case err != nil && desk.StaleAnswer(ctx) == nil: // an old answer is a finding already
 		addFinding(report, s, ready.Finding{Code: ready.SendAgain, Severity: ready.Degraded, Text: prose.OneLine(err.Error()),
 			Fix: "run hotline ready again; if this stays, run hotlined ready on a node's machine"})
@@ -142,7 +142,7 @@ func checkLost(ctx context.Context, report *ready.Report, s *cli.Session) {
 func addFinding(report *ready.Report, s *cli.Session, f ready.Finding) {
 	f.Fix = instrument.InCommands(f.Fix, s.App.Instrument)
 	report.Ready = false
-	report.Findings = view.WorstFirst(slices.Insert(report.Findings, 0, f))
+	report.Findings = words.WorstFirst(slices.Insert(report.Findings, 0, f))
 }
 
 // firstLostAmendment returns the oldest version that this desk has and the group lacks, or nil.

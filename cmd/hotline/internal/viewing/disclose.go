@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -82,7 +82,7 @@ func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, pa
 	result := map[string]any{"disclosed": sealed.ID.String(), "file": path, "tlp": label.String(), "from": st.Header.From}
 	what := "the text of %s %s"
 	if parts := d.Withheld(); parts != nil {
-		result["withheld"], what = view.JSONValue(parts), "%s %s without its "+export.JoinParts(parts)
+		result["withheld"], what = words.JSONValue(parts), "%s %s without its "+export.JoinParts(parts)
 	}
 	return s.PrintJSONOrTextf(result,
 		"%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
@@ -108,12 +108,12 @@ func checkDisclosure(a *cli.App, path, documentsPath string) error {
 		if err := s.Profile().Verify(st); err != nil {
 			return err
 		}
-		proof = view.Verified
+		proof = words.Verified
 	}
-	result := map[string]any{"header": view.JSONValue(st.Header), "id": st.ID.String(),
-		"body": view.BodyJSONValue(body), "signatures": proof, "commitment": "verified"}
+	result := map[string]any{"header": words.JSONValue(st.Header), "id": st.ID.String(),
+		"body": words.BodyJSONValue(body), "signatures": proof, "commitment": "verified"}
 	if parts := d.Withheld(); parts != nil {
-		result["withheld"] = view.JSONValue(parts)
+		result["withheld"] = words.JSONValue(parts)
 	}
 	return a.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteStatement(s.Documents, st, body)

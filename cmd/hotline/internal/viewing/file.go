@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newFileCmd(a *cli.App) *cobra.Command {
@@ -31,7 +31,7 @@ func newFileListCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		retracted := fetchRetractedFiles(ctx, s, files)
-		objects := view.JSONValue(files).([]any)
+		objects := words.JSONValue(files).([]any)
 		for i, f := range files {
 			if is, known := retracted[f.Statement]; known {
 				objects[i].(map[string]any)["retracted"] = is
@@ -107,7 +107,7 @@ func newFileSaveCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.PrintJSONOrSheet(view.JSONValue(f), func(p *terminal.Sheet) {
+		return s.PrintJSONOrSheet(words.JSONValue(f), func(p *terminal.Sheet) {
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", prose.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
 			fmt.Fprintln(p, describeLabel(s.App, f.From, f.TLP)) // the signed bytes cannot bear it

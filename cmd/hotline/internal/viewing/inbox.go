@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // inboxFlags holds the filter flags of the inbox command.
@@ -89,13 +89,13 @@ func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *gro
 	if s.JSON {
 		markRetracted(ctx, s, pointersToInboxItems(result.Items)...)
 		s.Reader().AddTitles(ctx, pointersToInboxItems(result.Items)...)
-		return s.PrintJSONOrText(view.JSONValue(result), nil)
+		return s.PrintJSONOrText(words.JSONValue(result), nil)
 	}
 	p := s.NewPrinter(s.Out)
 	p.Now = s.Time()
 	writeWarningIfStale(ctx, p)
 	s.Reader().Expect(ctx, cases.NeedsOfFirstWords(result.Items))
-	var rows []view.InboxRow
+	var rows []words.InboxRow
 	switch {
 	case before != 0 || s.Self.IsReader():
 		rows = plainRows(ctx, s, result.Items)
@@ -122,10 +122,10 @@ func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *gro
 }
 
 // plainRows returns a row for each item, in the same order.
-func plainRows(ctx context.Context, s *cli.Session, items []desk.InboxItem) (rows []view.InboxRow) {
+func plainRows(ctx context.Context, s *cli.Session, items []desk.InboxItem) (rows []words.InboxRow) {
 	markRetracted(ctx, s, pointersToInboxItems(items)...)
 	for i := range items {
-		rows = append(rows, view.InboxRow{Item: &items[i]})
+		rows = append(rows, words.InboxRow{Item: &items[i]})
 	}
 	return rows
 }
@@ -133,7 +133,7 @@ func plainRows(ctx context.Context, s *cli.Session, items []desk.InboxItem) (row
 // writeTasksAndOrderInbox prints what rings for this officer and is no row of the inbox, such as a
 // draft to release. It returns the rows, with the statements that wait first.
 func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sheet, status *desk.StatusView,
-	items []desk.InboxItem, limit uint64) ([]view.InboxRow, error) {
+	items []desk.InboxItem, limit uint64) ([]words.InboxRow, error) {
 	rows, err := s.Reader().InboxRows(ctx, items, limit)
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sh
 		s.Warn(err)
 	}
 	s.CompareClocks(max(status.Time, s.Time())) // an idle log lags
-	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t view.Task) bool {
+	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t words.Task) bool {
 		return t.Class == hotline.DutyAcknowledge || t.Action == 0 && t.Item.Step == desk.StepTelephone
 	})
 	if p.WriteTasks(p.Text("console.needs-you"), tasks, status, CommandFor); len(tasks) > 0 {

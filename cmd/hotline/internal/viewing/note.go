@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // noteOptions are the flags of hotline note.
@@ -127,7 +127,7 @@ func noteCase(ctx context.Context, s *cli.Session, id string, o *noteOptions) er
 	return s.PrintJSONOrSheet(notebookJSON(&b), func(p *terminal.Sheet) { writeNotebooks(p, b) })
 }
 
-func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self string) (officer.NewNote, error) {
+func (o *noteOptions) newNote(b *words.Notebook, status hotline.Status, self string) (officer.NewNote, error) {
 	n := officer.NewNote{Case: b.Case, Status: status, Act: hotline.NoteWrites, Text: officer.Typed(o.text)}
 	switch {
 	case o.call:
@@ -149,7 +149,7 @@ func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self stri
 
 // fetchNotebook returns the notebook of a statement's case, or nil if it is empty. A failure is
 // only a warning, because the statement matters more.
-func fetchNotebook(ctx context.Context, s *cli.Session, id string) *view.Notebook {
+func fetchNotebook(ctx context.Context, s *cli.Session, id string) *words.Notebook {
 	b, err := s.Reader().NotebookOf(ctx, id)
 	if err != nil {
 		fmt.Fprintf(s.Err, "hotline: the notes of the case may not be shown: %s\n", fault.Explain(err).Text)
@@ -161,12 +161,12 @@ func fetchNotebook(ctx context.Context, s *cli.Session, id string) *view.Noteboo
 }
 
 // writeNotebooks prints notebooks under a heading that says who can read them.
-func writeNotebooks(p *terminal.Sheet, list ...view.Notebook) {
+func writeNotebooks(p *terminal.Sheet, list ...words.Notebook) {
 	f := p.Formatter()
 	p.Line(p.Text("notes.heading"))
-	p.WriteRows(view.Row{Value: p.Text("notes.private")})
+	p.WriteRows(words.Row{Value: p.Text("notes.private")})
 	if len(list) == 0 {
-		p.WriteRows(view.Row{Value: p.Text("notes.none")})
+		p.WriteRows(words.Row{Value: p.Text("notes.none")})
 	}
 	for _, b := range list {
 		head := []string{p.Isolate(prose.OneLine(b.Case.String())), f.OwnerLine(b.Owner)}
@@ -180,7 +180,7 @@ func writeNotebooks(p *terminal.Sheet, list ...view.Notebook) {
 		}
 		if b.Call != nil {
 			for _, line := range f.CallLines(b.Call) {
-				p.WriteRows(view.Row{Value: line})
+				p.WriteRows(words.Row{Value: line})
 			}
 		}
 	}
@@ -229,11 +229,11 @@ type noteOutput struct {
 	Act      string       `json:"act"`
 	Owner    string       `json:"owner,omitempty"`
 	Text     string       `json:"text"`
-	Unread   view.Unread  `json:"unread,omitempty"`
+	Unread   words.Unread `json:"unread,omitempty"`
 	Verified bool         `json:"verified"`
 }
 
-func notebookJSON(b *view.Notebook) notebookOutput {
+func notebookJSON(b *words.Notebook) notebookOutput {
 	out := notebookOutput{Case: b.Case.Key(), Owner: b.Owner, Count: b.Count, Notes: make([]noteOutput, len(b.Notes))}
 	if c := b.Call; c != nil {
 		out.Call = &callOutput{c.By, c.At, c.Who, c.Unpaged}
@@ -258,7 +258,7 @@ func WriteHandoverNotes(ctx context.Context, s *cli.Session, p *terminal.Sheet, 
 		s.Warn(err)
 	}
 	if h.Case != nil {
-		list = slices.DeleteFunc(list, func(b view.Notebook) bool { return b.Case != *h.Case })
+		list = slices.DeleteFunc(list, func(b words.Notebook) bool { return b.Case != *h.Case })
 	}
 	if len(list) > 0 {
 		writeNotebooks(p, list[:min(len(list), maxHandoverNotebooks)]...)

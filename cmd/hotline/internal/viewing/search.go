@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // searchPatience is how long a search runs before it explains the wait.
@@ -48,13 +48,13 @@ func newSearchCmd(a *cli.App) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return s.PrintJSONOrSheet(view.JSONValue(found), func(p *terminal.Sheet) { writeSearchResults(s, p, found) })
+		return s.PrintJSONOrSheet(words.JSONValue(found), func(p *terminal.Sheet) { writeSearchResults(s, p, found) })
 	})
 	return cmd
 }
 
 // searchLog indexes the whole log and then searches it.
-func searchLog(ctx context.Context, s *cli.Session, text string, limit int) (*view.Found, error) {
+func searchLog(ctx context.Context, s *cli.Session, text string, limit int) (*words.Found, error) {
 	book := s.ReaderCodebook()
 	query, err := s.ParseQuery(book, text)
 	if err != nil {
@@ -74,7 +74,7 @@ func searchLog(ctx context.Context, s *cli.Session, text string, limit int) (*vi
 	return searcher.Find(ctx, s.Session, query, 0, limit)
 }
 
-func writeSearchResults(s *cli.Session, p *terminal.Sheet, found *view.Found) {
+func writeSearchResults(s *cli.Session, p *terminal.Sheet, found *words.Found) {
 	for _, m := range found.Matches {
 		others := slices.DeleteFunc(slices.Clone(m.Parties), func(party hotline.Party) bool { return party == s.Party() })
 		parts := []string{p.Sign(m.Status) + " " + p.Isolate(m.Statement[:len(hotline.ID{}.Short())]),

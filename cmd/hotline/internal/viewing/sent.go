@@ -5,13 +5,13 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // ShowSentStatements prints where a sent statement now is, and what follows for its case. The
 // JSON also has the cautions of the reviews that were shown.
-func ShowSentStatements(s *cli.Session, x *view.Sent, shown ...*officer.SigningReview) error {
-	all := append([]*view.Sent{x}, x.Further...)
+func ShowSentStatements(s *cli.Session, x *words.Sent, shown ...*officer.SigningReview) error {
+	all := append([]*words.Sent{x}, x.Further...)
 	s.CompareClocksAfter(all)
 	var views []map[string]any
 	for _, part := range all {
@@ -22,13 +22,13 @@ func ShowSentStatements(s *cli.Session, x *view.Sent, shown ...*officer.SigningR
 		result = map[string]any{"statements": views}
 	}
 	result["cautions"] = CautionsJSON(shown...)
-	var requests *view.Requests
+	var requests *words.Requests
 	var lastWords []casefile.Attack
 	if x.Place != nil {
 		requests, lastWords = fetchInquiryProgress(s, x.Statement), fetchWordsAfterPhrase(s, x.Statement)
 	}
 	if requests != nil {
-		result["requests"] = view.JSONValue(requests)
+		result["requests"] = words.JSONValue(requests)
 	}
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		for _, part := range all {
@@ -41,13 +41,13 @@ func ShowSentStatements(s *cli.Session, x *view.Sent, shown ...*officer.SigningR
 
 // SentStatementJSON returns the JSON fields that say where a sent statement now is: its log entry,
 // the next signer of a draft, or the envelope files of a party without a log.
-func SentStatementJSON(x *view.Sent) map[string]any {
+func SentStatementJSON(x *words.Sent) map[string]any {
 	if x.Place == nil {
 		return map[string]any{"draft": x.Statement.ID.String(), "waits_for": x.WaitsFor.Name}
 	}
-	result := view.JSONValue(x.Place).(map[string]any)
+	result := words.JSONValue(x.Place).(map[string]any)
 	if x.Kept {
-		result["files"] = view.JSONValue(x.Files)
+		result["files"] = words.JSONValue(x.Files)
 	}
 	return result
 }

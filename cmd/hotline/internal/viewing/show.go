@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const showHelp = "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n" +
@@ -135,25 +135,25 @@ func pointersToInboxItems(items []desk.InboxItem) (list []*desk.InboxItem) {
 }
 
 // ShowStatement prints a statement, and the addresses and notes of its case. notes may be nil.
-func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, notes *view.Notebook,
+func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, notes *words.Notebook,
 	stands Standing, addresses ...indicators.Listing) error {
 	body, err := history.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return err
 	}
-	result := map[string]any{"item": view.JSONValue(v.Item), "header": view.JSONValue(st.Header),
-		"signatures": s.Profile().SignatureStatus(st), "scope": view.JSONValue(v.Scope), "marks": uint64(v.Marks),
-		"tender": view.JSONValue(v.Tender), "receipts": view.JSONValue(v.Receipts), "body": view.BodyJSONValue(body),
-		"unreadable": v.Unreadable, "raw": view.JSONValue(st.Raw),
-		"case": view.JSONValue(v.Case), "late": view.JSONValue(v.Late)}
+	result := map[string]any{"item": words.JSONValue(v.Item), "header": words.JSONValue(st.Header),
+		"signatures": s.Profile().SignatureStatus(st), "scope": words.JSONValue(v.Scope), "marks": uint64(v.Marks),
+		"tender": words.JSONValue(v.Tender), "receipts": words.JSONValue(v.Receipts), "body": words.BodyJSONValue(body),
+		"unreadable": v.Unreadable, "raw": words.JSONValue(st.Raw),
+		"case": words.JSONValue(v.Case), "late": words.JSONValue(v.Late)}
 	if len(v.Handed) > 0 {
-		result["handed"] = view.JSONValue(v.Handed)
+		result["handed"] = words.JSONValue(v.Handed)
 	}
 	if v.Brought != "" {
 		result["brought"] = v.Brought
 	}
 	if len(v.PassedOn) > 0 {
-		result["passed_on"] = view.JSONValue(v.PassedOn)
+		result["passed_on"] = words.JSONValue(v.PassedOn)
 	}
 	if a, ok := body.(*hotline.Admission); ok {
 		proofs := map[string]string{}
@@ -165,14 +165,14 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		result["excerpt_signatures"] = proofs
 	}
 	if in := st.Carried(); in != nil {
-		header := view.JSONValue(in.Header).(map[string]any)
+		header := words.JSONValue(in.Header).(map[string]any)
 		delete(header, "disposition") // an assessment has no disposition
 		result["carries"] = map[string]any{"id": in.ID.String(), "header": header,
 			"signatures": s.Profile().SignatureStatus(in)}
 	}
 	requests := fetchInquiryProgress(s, st)
 	if requests != nil {
-		result["requests"] = view.JSONValue(requests)
+		result["requests"] = words.JSONValue(requests)
 	}
 	if len(stands.words) > 0 {
 		result["traffic"] = wordsJSON(stands.words)

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // fetchAddresses returns all addresses of a statement's case. If the lookup fails it only warns,
@@ -41,7 +41,7 @@ func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 		case l.Network != "":
 			x["network"] = l.Network
 		default:
-			x["observation"] = view.JSONValue(l.Row)
+			x["observation"] = words.JSONValue(l.Row)
 		}
 		result = append(result, x)
 	}
@@ -56,7 +56,7 @@ func isRetracted(l indicators.Listing) bool { return l.State == indicators.Retra
 func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing, stands *Standing) {
 	others := stands.elsewhere
 	unfolded := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool {
-		isSampled := slices.ContainsFunc(stands.samples, func(s view.Sample) bool { return s.Of.String() == l.Report.ID })
+		isSampled := slices.ContainsFunc(stands.samples, func(s words.Sample) bool { return s.Of.String() == l.Report.ID })
 		return isSampled && l.State == indicators.Added && l.Row.Source != "" && !p.Verbose
 	})
 	doubtful := !slices.ContainsFunc(list, isRetracted) && len(p.Formatter().ListingAdvice(list)) > 0
@@ -65,16 +65,16 @@ func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listi
 	})
 	if doubtful || saysMore {
 		fmt.Fprintln(p)
-		var rows []view.Row
+		var rows []words.Row
 		if saysMore {
-			rows = slices.DeleteFunc(p.Formatter().Fields().AddListings(unfolded).Rows, func(r view.Row) bool { return r.Label == "mark" })
+			rows = slices.DeleteFunc(p.Formatter().Fields().AddListings(unfolded).Rows, func(r words.Row) bool { return r.Label == "mark" })
 		}
 		var label hotline.TLP // advice may name any of the values
 		for _, l := range list {
 			label = hotline.StrictestTLP(label, l.TLP)
 		}
 		for _, text := range others.Advice(p.Formatter(), list) {
-			rows = append(rows, view.Row{Label: "mark", Name: p.Label("mark"), Value: p.Formatter().Labelled(label, text)})
+			rows = append(rows, words.Row{Label: "mark", Name: p.Label("mark"), Value: p.Formatter().Labelled(label, text)})
 		}
 		p.WriteRows(rows...)
 	}

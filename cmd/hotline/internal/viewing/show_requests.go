@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // inquiryProgressTimeout limits the lookup of how far an inquiry has been answered, which is
@@ -19,7 +19,7 @@ const inquiryProgressTimeout = 10 * time.Second
 
 // fetchInquiryProgress returns the progress of the requests in the inquiry that st belongs to, or
 // nil. If the lookup fails it only warns, because the statement itself has been shown or sent.
-func fetchInquiryProgress(s *cli.Session, st *hotline.Statement) *view.Requests {
+func fetchInquiryProgress(s *cli.Session, st *hotline.Statement) *words.Requests {
 	ctx, cancel := context.WithTimeout(context.Background(), inquiryProgressTimeout)
 	defer cancel()
 	r, err := s.Reader().InquiryRequestProgress(ctx, st)
@@ -32,7 +32,7 @@ func fetchInquiryProgress(s *cli.Session, st *hotline.Statement) *view.Requests 
 
 // writeInquiryProgress prints the progress of an inquiry's requests. It does not wrap the suggested
 // command, so that the officer can copy it.
-func writeInquiryProgress(p *terminal.Sheet, r *view.Requests) {
+func writeInquiryProgress(p *terminal.Sheet, r *words.Requests) {
 	if r == nil {
 		return
 	}

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Standing is what the case of a statement says about it. The zero value says nothing.
@@ -28,7 +28,7 @@ type Standing struct {
 	elsewhere  cases.Elsewhere
 	votes      *hotline.Count // nil unless the statement is a question
 	// These are of the whole case.
-	samples     []view.Sample
+	samples     []words.Sample
 	file        *casefile.File
 	corrections []*casefile.Correction
 }
@@ -41,7 +41,7 @@ func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (
 	}
 	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
 		x = Standing{words: f.Words(s.Party()), correction: f.CorrectedBy(st.ID),
-			file: f, samples: view.SamplesIn(f), corrections: f.Corrections()}
+			file: f, samples: words.SamplesIn(f), corrections: f.Corrections()}
 	}
 	return x
 }
@@ -100,7 +100,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 		return
 	}
 	f := p.Formatter()
-	own := slices.IndexFunc(x.samples, func(s view.Sample) bool { return s.Of == shown || s.List == shown })
+	own := slices.IndexFunc(x.samples, func(s words.Sample) bool { return s.Of == shown || s.List == shown })
 	name := p.Text("console.save-list")
 	newer, size := flood.NewerRound(p.Book, x.file, x.samples[0].Of)
 	if newer != nil {
@@ -247,7 +247,7 @@ func writeVictimsWords(s *cli.Session, p *terminal.Sheet, attacks []casefile.Att
 		lines = append(lines, p.Text("attention.word-sealed"))
 	}
 	fmt.Fprintln(p)
-	p.WriteRows(view.Row{Name: p.Label("last-word"), Value: strings.Join(lines, "\n")})
+	p.WriteRows(words.Row{Name: p.Label("last-word"), Value: strings.Join(lines, "\n")})
 	for _, command := range commands {
 		fmt.Fprintln(p, "  "+s.Command(command))
 	}

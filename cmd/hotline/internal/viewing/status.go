@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newStatusCmd(a *cli.App) *cobra.Command {
@@ -102,12 +102,12 @@ func printStatus(ctx context.Context, s *cli.Session, endedSince *hotline.Time) 
 	if err := AddTelephoneNumbers(ctx, s, new(card.PhoneBook), v); err != nil {
 		s.Warn(err)
 	}
-	object := view.JSONValue(v)
+	object := words.JSONValue(v)
 	if s.JSON {
 		addLost(ctx, s, object.(map[string]any))
 	}
 	if endedSince != nil {
-		object.(map[string]any)["situations"] = view.JSONValue(readSituations(ctx, s, v, *endedSince))
+		object.(map[string]any)["situations"] = words.JSONValue(readSituations(ctx, s, v, *endedSince))
 	}
 	return s.PrintJSONOrSheet(object, func(p *terminal.Sheet) {
 		o := readOverview(ctx, s, v)
@@ -127,7 +127,7 @@ func addLost(ctx context.Context, s *cli.Session, status map[string]any) {
 	}
 	list := []any{}
 	for _, l := range lost {
-		list = append(list, view.JSONValue(l))
+		list = append(list, words.JSONValue(l))
 	}
 	status["lost"], status["lost_checked"] = list, err == nil
 }
@@ -139,7 +139,7 @@ func readSituations(ctx context.Context, s *cli.Session, v *desk.StatusView, end
 	period, err := s.Reader().PeriodReport(ctx, endedSince, false)
 	if err != nil {
 		s.Warn(err)
-		period = &view.Report{Since: endedSince, Incomplete: true}
+		period = &words.Report{Since: endedSince, Incomplete: true}
 	}
 	return situation.NewListing(open, period)
 }
@@ -153,7 +153,7 @@ func writeWarningIfStale(ctx context.Context, p *terminal.Sheet) {
 }
 
 // readOverview reads all that is open. A part that fails only warns.
-func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *view.Overview {
+func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *words.Overview {
 	o := s.Reader().Overview(ctx, v, nil)
 	watch.AddSlowParts(ctx, s.Session, o, v)
 	for _, err := range o.Unread {
@@ -207,7 +207,7 @@ func writeWithdrawn(p *terminal.Sheet, l cases.Withdrawn) {
 }
 
 // CommandFor returns the command with which this officer does a task, or "".
-func CommandFor(t *view.Task) string {
+func CommandFor(t *words.Task) string {
 	id := t.Subject.Short()
 	switch verb := cli.TopLevelCommands[t.Form]; {
 	case t.Command != "":
@@ -216,17 +216,17 @@ func CommandFor(t *view.Task) string {
 		return "hotline ack " + id + " --case"
 	case t.Class == 0 && t.Item.Step == desk.StepWrite:
 		return "hotline show " + id
-	case t.Action == view.Acknowledge:
+	case t.Action == words.Acknowledge:
 		return "hotline ack " + id
-	case t.Action == view.AcknowledgeAll:
+	case t.Action == words.AcknowledgeAll:
 		return "hotline ack --from " + prose.OneLine(string(t.Peer))
 	case t.Outdated || t.Stalled:
 		return "hotline withdraw " + id
 	case t.Item.Cause == desk.CauseDirector:
 		return "hotline note " + id
-	case t.Action == view.Release:
+	case t.Action == words.Release:
 		return "hotline release " + id
-	case t.Action != view.FillForm:
+	case t.Action != words.FillForm:
 		return ""
 	case t.Subject.IsZero():
 		return "hotline " + cmp.Or(verb, "send "+t.Form.String())
@@ -237,7 +237,7 @@ func CommandFor(t *view.Task) string {
 
 // AddTelephoneNumbers adds the peer's numbers to each item about which an officer has to telephone.
 func AddTelephoneNumbers(ctx context.Context, s *cli.Session, phones *card.PhoneBook, v *desk.StatusView) error {
-	numbers, err := phones.Numbers(ctx, s.Session, view.PartiesToTelephone(v))
+	numbers, err := phones.Numbers(ctx, s.Session, words.PartiesToTelephone(v))
 	for i := range v.Attention.Items {
 		if it := &v.Attention.Items[i]; it.Step == desk.StepTelephone {
 			it.Telephone = numbers[it.Duty.Peer]

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // draw shows the panel on the whole terminal. It clears no line before the new one is there, so
@@ -23,7 +23,7 @@ func (s *Screen) draw() {
 	width, height := s.terminalSize()
 	lines := s.Frame(width-1, height)
 	const home, clearLine, clearBelow = escape + "[H", escape + "[K", escape + "[J"
-	fmt.Fprint(s.out, home+view.IsolateAddresses(strings.Join(lines, clearLine+"\r\n"))+clearLine+clearBelow)
+	fmt.Fprint(s.out, home+words.IsolateAddresses(strings.Join(lines, clearLine+"\r\n"))+clearLine+clearBelow)
 }
 
 // headLines returns the time, and what the officer must see whichever panel is open.
@@ -43,7 +43,7 @@ func (s *Screen) headLines(p *terminal.Sheet, width int) []string {
 	}
 	if s.drift != 0 {
 		head = append(head, terminal.Wrap(b.Text("console.clock-wrong", "span",
-			view.FormatDuration(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
+			words.FormatDuration(time.Duration(max(s.drift, -s.drift))*time.Millisecond)), width)...)
 	}
 	if s.panel != panelAlarm && len(s.open) > 0 && (s.chosen == nil || s.chosen.duty.Subject != s.open[0].Subject) {
 		// A more urgent statement arrived while the officer was reading or signing another one.

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // draftStatusLine returns the line that tells the officer that a draft waits for their signature.
@@ -99,7 +99,7 @@ func (s *Screen) releaseOpenFlood(ctx context.Context) (string, error) {
 func (w *Watch) refreshDrafts() {
 	old := w.drafts
 	w.drafts = slices.DeleteFunc(slices.Clone(w.agenda.Alarms),
-		func(t view.Task) bool { return t.Action != view.Release || t.Outdated })
+		func(t words.Task) bool { return t.Action != words.Release || t.Outdated })
 	if len(w.drafts) > 0 && (len(old) == 0 || old[0].Subject != w.drafts[0].Subject) {
 		w.printDraft()
 		w.ringBell()

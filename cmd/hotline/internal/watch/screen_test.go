@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/desktest"
 )
 
@@ -221,7 +221,7 @@ func TestWatchFitsTheTerminal(t *testing.T) {
 				w.panel = panelAlarm
 				text := strings.Join(w.Frame(width, 24), "\n")
 				for _, part := range []string{codebook.MarkOf(d.Status).Sign, w.Book.Status(d.Status),
-					view.FormatDuration(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
+					words.FormatDuration(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
 					if !strings.Contains(text, part) {
 						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)
 					}
@@ -243,18 +243,18 @@ func TestWatchListsAttacks(t *testing.T) {
 	f := casefile.New(hotline.CaseID{}, []casefile.Statement{{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XA",
 		To: []hotline.Party{"XB"}, Requests: []hotline.Request{hotline.RequestStop}, Read: true}})
 	a := f.Attacks()[0]
-	row := view.Attack{CaseSummary: view.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
-		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: view.CaseAction{Do: string(a.Move)}}
-	many := slices.Repeat([]view.Attack{row}, 24)
+	row := words.Attack{CaseSummary: words.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
+		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: words.CaseAction{Do: string(a.Move)}}
+	many := slices.Repeat([]words.Attack{row}, 24)
 	for n := range many {
 		many[n].ID.ID[0] = byte(n)
 	}
-	for want, list := range map[string]view.Overview{
-		"from XB against XA":     {Attacks: []view.Attack{row}},
-		"Waiting for XB":         {Attacks: []view.Attack{row}},
+	for want, list := range map[string]words.Overview{
+		"from XB against XA":     {Attacks: []words.Attack{row}},
+		"Waiting for XB":         {Attacks: []words.Attack{row}},
 		"…  hotline status":      {Attacks: many},
 		"More attacks may go on": {UnreadCases: 1},
-		desk.ErrNoAnswer.Error(): {Agenda: view.Agenda{Unread: []error{desk.ErrNoAnswer}}},
+		desk.ErrNoAnswer.Error(): {Agenda: words.Agenda{Unread: []error{desk.ErrNoAnswer}}},
 	} {
 		w.slow = list
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {

@@ -24,7 +24,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // ringEvery is how often the bell rings while a statement awaits acknowledgement.
@@ -46,7 +46,7 @@ type Desk struct {
 	// The watch shares these with hotline status, release and show, so that all show the same.
 
 	// CommandFor returns the command with which this officer does a task, or "".
-	CommandFor func(*view.Task) string
+	CommandFor func(*words.Task) string
 	// WriteRelease prints the drafts of an act for their releaser, with their review.
 	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *officer.SigningReview)
 	// WriteTable prints the drafts that ask many states at once.
@@ -66,18 +66,18 @@ type Watch struct {
 	open   []desk.DutyView  // for each element of rows, its first duty to acknowledge
 	rows   []desk.DutyRow   // statements awaiting our acknowledgement, most urgent first
 	count  uint64           // total number of statements awaiting our acknowledgement
-	drafts []view.Task      // drafts awaiting this officer's signature, most urgent first
-	agenda *view.Agenda     // all tasks, kept so that their statements are read only once
+	drafts []words.Task     // drafts awaiting this officer's signature, most urgent first
+	agenda *words.Agenda    // all tasks, kept so that their statements are read only once
 	status *desk.StatusView // the source of agenda
-	alarms []view.Task      // what else rings for this officer, such as a call for the director
+	alarms []words.Task     // what else rings for this officer, such as a call for the director
 	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
 	// marked and markedCut are read with agenda.
-	marked    []view.MarkedCase
+	marked    []words.MarkedCase
 	markedCut bool
 	// slow holds the parts of the screen's list that slowPartsLoop reads for the newest status in
 	// toRead.
-	slow   view.Overview
+	slow   words.Overview
 	toRead chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
@@ -118,7 +118,7 @@ func (w *Watch) Run(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	var keys <-chan string
-	slow := make(chan view.Overview)
+	slow := make(chan words.Overview)
 	if w.screen != nil {
 		wg.Go(func() { w.slowPartsLoop(ctx, slow) })
 		keys = w.screen.keys
@@ -172,7 +172,7 @@ func (w *Watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
 	folded := w.isFoldedIntoRow(e)
 	if w.JSON {
-		if err := json.NewEncoder(w.Out).Encode(view.JSONValue(e)); err != nil {
+		if err := json.NewEncoder(w.Out).Encode(words.JSONValue(e)); err != nil {
 			// print one JSON event per line
 			w.printLine("%v", err)
 		}
@@ -236,7 +236,7 @@ func (w *Watch) Refresh(ctx context.Context) {
 		w.printError("no-status", err)
 		return
 	}
-	w.rows, w.count = view.WaitingRows(v)
+	w.rows, w.count = words.WaitingRows(v)
 	w.open, w.drift, w.stale = nil, w.Profile().DriftSince(asked, v), false
 	for _, row := range w.rows {
 		w.open = append(w.open, row.Duty)
@@ -320,9 +320,9 @@ func (w *Watch) formatTimeLeft(d *desk.DutyView) string {
 		return w.sheet().Formatter().TimeLeft(d.Deadline, w.groupTime())
 	}
 	if left < 0 {
-		return w.Book.Say("overdue-by", "span", view.FormatDuration(-left))
+		return w.Book.Say("overdue-by", "span", words.FormatDuration(-left))
 	}
-	return w.Book.Say("in", "span", view.FormatDuration(left))
+	return w.Book.Say("in", "span", words.FormatDuration(left))
 }
 
 func (w *Watch) sheet() *terminal.Sheet { return w.NewSheet(w.Out) }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // offer is a button of a screen: one act, which the answer of a passkey to its challenge sets off.
@@ -97,7 +97,7 @@ type deed struct {
 	state *State
 	at    hotline.Time
 	done  []Act
-	sent  []*view.Sent
+	sent  []*words.Sent
 }
 
 // note adds an act for the desk's list, unless err says that it has not taken place.
@@ -107,7 +107,7 @@ func (d *deed) note(peer hotline.Party, subject string, err error) {
 	}
 }
 
-func (d *deed) acknowledge(ctx context.Context, t *view.Task) (*screen, error) {
+func (d *deed) acknowledge(ctx context.Context, t *words.Task) (*screen, error) {
 	next := &screen{notice: say("mobile.acknowledged"), done: t, statements: d.statements, call: []hotline.Party{d.peer}}
 	var overtaken error
 	for _, st := range d.statements {
@@ -142,7 +142,7 @@ func (d *deed) callDirector(ctx context.Context) (*screen, error) {
 	next := &screen{notice: say("notes.called"), call: []hotline.Party{d.state.Party()}}
 	if b != nil && b.Call != nil {
 		// These lines also say whom no page reaches.
-		next.notice = func(f *view.Formatter) string { return strings.Join(f.CallLines(b.Call), "\n") }
+		next.notice = func(f *words.Formatter) string { return strings.Join(f.CallLines(b.Call), "\n") }
 	}
 	return next, err
 }

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -47,7 +47,7 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 	// Advice to keep an address blocked would tell that a stricter attack lists it. So such attacks
 	// are not compared, and the advice says that some were not.
 	others := cases.OtherAttacks(c.ID, c.Status, state.Attacks)
-	compared := slices.DeleteFunc(slices.Clone(others), func(x view.Attack) bool {
+	compared := slices.DeleteFunc(slices.Clone(others), func(x words.Attack) bool {
 		return !s.mayShow(x.TLP) || x.Listings != nil && slices.ContainsFunc(x.Listings.Addresses(), isAbove)
 	})
 	a.others = cases.ElsewhereOf(c.ID, c.Status, a.listings, compared, state.UnreadCases)
@@ -66,7 +66,7 @@ type shownAddresses struct {
 }
 
 // layOutAddresses puts what no longer holds apart from the rest, because somebody must act on it.
-func (s *Site) layOutAddresses(f *view.Formatter, a *caseAddresses) *shownAddresses {
+func (s *Site) layOutAddresses(f *words.Formatter, a *caseAddresses) *shownAddresses {
 	if a == nil {
 		return nil
 	}

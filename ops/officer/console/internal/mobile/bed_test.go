@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
@@ -102,7 +102,7 @@ func (b *bed) call() *call {
 // rows returns what words the rows of a call.
 func (b *bed) rows() *rowWriter { return &rowWriter{Site: b.site, call: b.call(), format: english()} }
 
-func (b *bed) open(t view.Task) *screen { return b.site.newTaskScreen(b.Context(), b.call(), &t) }
+func (b *bed) open(t words.Task) *screen { return b.site.newTaskScreen(b.Context(), b.call(), &t) }
 
 // html returns all that the telephone receives of a screen.
 func (b *bed) html(x *screen) string {
@@ -140,7 +140,7 @@ func (b *bed) receive(label hotline.TLP, text string, options ...hotlinetest.Opt
 }
 
 // draft has XA-O1 sign a statement that then waits for XA-R1.
-func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest.Option) view.Task {
+func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest.Option) words.Task {
 	b.Helper()
 	h := b.XA.Header(kind, bedTime, slices.Insert(options, 0, hotlinetest.To("XB"))...)
 	h.Authors = []keys.ID{b.XA.Officer("O1").Public().ID(), b.XA.Officer("R1").Public().ID()}
@@ -152,26 +152,26 @@ func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest
 	blind, plain, err := st.OpenSealed(b.XA.Sealing)
 	b.must(err)
 	b.node.drafts = append(b.node.drafts, &desk.DraftView{ID: st.ID, Raw: raw, Since: bedTime, Body: plain, Blind: blind[:]})
-	return view.Task{DutyView: desk.DutyView{Subject: st.ID}, Header: &h, Action: view.Release, Signer: "XA-R1"}
+	return words.Task{DutyView: desk.DutyView{Subject: st.ID}, Header: &h, Action: words.Release, Signer: "XA-R1"}
 }
 
 func labelled(label hotline.TLP) hotlinetest.Option { return func(h *hotline.Header) { h.TLP = label } }
 
 // alarm returns the task to acknowledge a statement of XB.
-func alarm(subject hotline.ID) view.Task {
-	return view.Task{Action: view.Acknowledge, Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAcknowledge,
+func alarm(subject hotline.ID) words.Task {
+	return words.Task{Action: words.Acknowledge, Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAcknowledge,
 		Subject: subject, Peer: "XB", Status: hotline.Actual, Precedence: hotline.Immediate}}
 }
 
 // about returns a task with the header of its subject, as a desk has it once it has read that.
-func about(st *hotline.Statement, task func(hotline.ID) view.Task) view.Task {
+func about(st *hotline.Statement, task func(hotline.ID) words.Task) words.Task {
 	t := task(st.ID)
 	t.Header = &st.Header
 	return t
 }
 
 // owedEntries returns an entry that this officer owes for each task.
-func owedEntries(tasks ...view.Task) (entries []entry) {
+func owedEntries(tasks ...words.Task) (entries []entry) {
 	for _, t := range tasks {
 		entries = append(entries, entry{Item: worklist.Item{Task: &t}, heading: owed})
 	}
@@ -179,18 +179,18 @@ func owedEntries(tasks ...view.Task) (entries []entry) {
 }
 
 // unanswered returns the task to telephone XB, which has not acknowledged a statement in time.
-func unanswered(subject hotline.ID) view.Task {
+func unanswered(subject hotline.ID) words.Task {
 	t := alarm(subject)
 	t.Class = hotline.DutyAwait
 	t.Overdue = true
-	t.Action = view.Telephone
+	t.Action = words.Telephone
 	t.Item.Cause = desk.CauseDuty
 	return t
 }
 
 var someCase = hotline.CaseID{Party: "XA", ID: hotline.ID{0xca}}
 
-func english() *view.Formatter { return &view.Formatter{Book: codebook.Open(codebook.English)} }
+func english() *words.Formatter { return &words.Formatter{Book: codebook.Open(codebook.English)} }
 
 // says reports whether a sentence has the text with a key. The empty key stands for no sentence.
 func says(s sentence, key codebook.Key) bool {
@@ -218,12 +218,12 @@ type fakeDesk struct {
 func (d *fakeDesk) State() State                                 { return d.state }
 func (d *fakeDesk) Board(*codebook.Book) Board                   { return d.board }
 func (d *fakeDesk) Lockings() uint64                             { return d.lockings }
-func (*fakeDesk) Formatter(codebook.Language) *view.Formatter    { return english() }
+func (*fakeDesk) Formatter(codebook.Language) *words.Formatter   { return english() }
 func (*fakeDesk) Escape(html string, _ codebook.Language) string { return html }
-func (d *fakeDesk) Acted(context.Context, ...*view.Sent)         { d.board.Rings = nil }
+func (d *fakeDesk) Acted(context.Context, ...*words.Sent)        { d.board.Rings = nil }
 func (*fakeDesk) Changed()                                       {}
 
-func (*fakeDesk) Card(_ *codebook.Book, t *view.Task) Card {
+func (*fakeDesk) Card(_ *codebook.Book, t *words.Task) Card {
 	return Card{Heading: cardWords, Trouble: "the trouble", Unhurried: t.Class == hotline.DutyFinal}
 }
 

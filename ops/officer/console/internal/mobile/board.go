@@ -8,13 +8,13 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // Board is what Now lists under one convention, in its order.
 type Board struct {
-	Rings       []view.Task
+	Rings       []words.Task
 	Attacks     []*situation.Situation
 	More        uint64   // duties that the group did not list
 	UnreadCases int      // in which more attacks may go on
@@ -69,9 +69,9 @@ func (b *Board) AddItems(l *worklist.List, status *session.CachedStatus) {
 // lineItems returns the late duties of the lines, such as an unanswered line test. They page too,
 // but a desk shows them with its lines, so the list of what is open lacks them.
 func lineItems(status *desk.StatusView) (items []worklist.Item) {
-	for _, x := range view.AttentionFromStatus(status).Items {
+	for _, x := range words.AttentionFromStatus(status).Items {
 		if history.WhoOwes(x.Duty.Class) == history.OnTheLine && x.Duty.Overdue {
-			t := &view.Task{DutyView: x.Duty, Count: x.Count, Late: x.Overdue, Item: x}
+			t := &words.Task{DutyView: x.Duty, Count: x.Count, Late: x.Overdue, Item: x}
 			items = append(items, worklist.Item{Kind: worklist.TaskItem, Section: worklist.WaitingSection, Task: t})
 		}
 	}
@@ -123,7 +123,7 @@ func headingOfNotice(e *entry, officer string) heading {
 
 // hasBegun reports whether the ladder has begun to page for a duty of our party. Its later rungs
 // may page anybody.
-func hasBegun(l *hotline.Ladder, t *view.Task, now hotline.Time) bool {
+func hasBegun(l *hotline.Ladder, t *words.Task, now hotline.Time) bool {
 	if l == nil || len(l.Owing) == 0 || t.Deadline == 0 || !t.Class.Owned() && t.Signer == "" {
 		return false
 	}
@@ -136,7 +136,7 @@ func (b *Board) under(h heading) []entry {
 }
 
 // tasks returns all tasks, those that ring first.
-func (b *Board) tasks() []view.Task {
+func (b *Board) tasks() []words.Task {
 	list := slices.Clone(b.Rings)
 	for _, e := range b.entries {
 		if e.Task != nil {
@@ -150,7 +150,7 @@ func (b *Board) tasks() []view.Task {
 func (b *Board) isComplete() bool { return !b.Incomplete && b.More == 0 && b.UnreadCases == 0 }
 
 // findTask returns the task with a key, or nil.
-func (b *Board) findTask(key string) *view.Task {
+func (b *Board) findTask(key string) *words.Task {
 	for _, t := range b.tasks() {
 		if keyOf(&t) == key {
 			return &t
@@ -160,7 +160,7 @@ func (b *Board) findTask(key string) *view.Task {
 }
 
 // findAttack returns the row with a key and its situation, or nil.
-func (b *Board) findAttack(key string) (*view.Attack, *situation.Situation) {
+func (b *Board) findAttack(key string) (*words.Attack, *situation.Situation) {
 	for _, s := range b.Attacks {
 		for _, a := range s.Rows {
 			if keyOfAttack(a) == key {

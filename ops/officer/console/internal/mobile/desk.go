@@ -7,11 +7,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Desk is the console that a site belongs to, for one convention. A telephone shows what the desk
@@ -22,7 +21,7 @@ type Desk interface {
 	// Board returns what the desk's Now lists.
 	Board(*codebook.Book) Board
 	// Card words a task as Now does.
-	Card(*codebook.Book, *view.Task) Card
+	Card(*codebook.Book, *words.Task) Card
 	// LayOut arranges a statement as the desk does before an acknowledgement.
 	LayOut(*codebook.Book, *hotline.Statement, hotline.Body) Reading
 	// Review arranges a draft as the desk does before its release.
@@ -32,7 +31,7 @@ type Desk interface {
 	// Addresses returns the lists that the page of a case has for some listings.
 	Addresses(*codebook.Book, []indicators.Listing) []AddressList
 	// Formatter returns the desk's formatter for a language, with its names of states.
-	Formatter(codebook.Language) *view.Formatter
+	Formatter(codebook.Language) *words.Formatter
 	// ShortenTimes writes the times in a text of ours as the desk does.
 	ShortenTimes(*codebook.Book, string) string
 	// Escape makes finished HTML safe against text that would hide or reorder its surroundings.
@@ -40,7 +39,7 @@ type Desk interface {
 	// Lockings returns how often the desk has been locked, by the officer or by itself.
 	Lockings() uint64
 	// Acted tells the desk what a telephone has done, and returns once State has caught up.
-	Acted(context.Context, ...*view.Sent)
+	Acted(context.Context, ...*words.Sent)
 	// Changed makes the desk's windows show the site's new [Status].
 	Changed()
 }
@@ -62,7 +61,7 @@ type Card struct {
 	Headline string // of the statement, if Heading says something else
 	Words    string // the first words of the statement
 	Lines    []string
-	Business []business.BusinessLine // such as the count of a vote
+	Business []words.BusinessLine // such as the count of a vote
 	Advice   string
 
 	Retracted, Corrected bool
@@ -74,10 +73,10 @@ type Reading struct {
 	Headline, Title string
 	Words, Language string // the author's text, and the tag of its language
 	Advice          []string
-	Traffic         view.TrafficTable
-	Rows            []view.Row // the rest of the content
-	Protocol        []view.Row // ids, signers and times of issue
-	Meaning         []string   // what the statement does not imply
+	Traffic         words.TrafficTable
+	Rows            []words.Row // the rest of the content
+	Protocol        []words.Row // ids, signers and times of issue
+	Meaning         []string    // what the statement does not imply
 	Retracted       bool
 	Corrects        []string // what a later correction has taken back
 }

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const sealedWords = "words of the statement"
@@ -21,7 +21,7 @@ func TestLabelLimitsWhatATelephoneShows(t *testing.T) {
 	for n, label := range strictestFirst {
 		st := b.receive(label, sealedWords)
 		task := about(st, alarm)
-		b.desk.board.Rings = []view.Task{task}
+		b.desk.board.Rings = []words.Task{task}
 		for _, limit := range strictestFirst {
 			b.site.config.label = limit
 			shown := slices.Contains(strictestFirst[:n+1], limit)

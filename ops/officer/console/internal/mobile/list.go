@@ -7,8 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/business"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // maxRows limits each list on a telephone.
@@ -86,7 +85,7 @@ func (w *rowWriter) entry(ctx context.Context, e *entry, attacks []attackRow) ta
 		r.Title, r.Label = attacks[n].Text.Title, hotline.StrictestTLP(r.Label, attacks[n].Label)
 	}
 	if e.pagedAt != 0 {
-		r.When = w.format.Text("mobile.paged-at", "time", business.Minute(e.pagedAt))
+		r.When = w.format.Text("mobile.paged-at", "time", words.Minute(e.pagedAt))
 	}
 	return r
 }
@@ -101,7 +100,7 @@ func (w *rowWriter) pageIsOver() []string {
 	if acts := w.telephone.Acts; len(acts) > 0 && acts[0].At+w.state.Drift >= page.Time {
 		return nil // The officer has been awake since.
 	}
-	lines := []string{f.Text("mobile.page-over", "time", business.Minute(page.Time))}
+	lines := []string{f.Text("mobile.page-over", "time", words.Minute(page.Time))}
 	for _, a := range w.state.Answers {
 		if a.Subject == page.ID {
 			lines = append(lines, f.Text("console.answered-by", "officer", a.By, "party", f.PartyName(a.From)))
@@ -110,7 +109,7 @@ func (w *rowWriter) pageIsOver() []string {
 	return lines
 }
 
-func (l *lists) whatToDo(f *view.Formatter, isComplete bool) string {
+func (l *lists) whatToDo(f *words.Formatter, isComplete bool) string {
 	switch {
 	case l.Rings != nil || l.Why != nil || l.OurTurn != nil || l.ForColleague != nil:
 		return f.Text("mobile.do-first")

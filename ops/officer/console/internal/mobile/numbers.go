@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 type partyNumbers struct {
@@ -27,7 +27,7 @@ func (partyNumbers) Label() hotline.TLP { return card.Label }
 // numbersFor returns the numbers of the parties that a screen names. Without a group it adds all
 // others, because nobody knows who is trying to reach us. Our own numbers ring in offices that may
 // be empty, so they come last and are folded.
-func (s *Site) numbersFor(f *view.Formatter, state *State, x *screen) (list []partyNumbers) {
+func (s *Site) numbersFor(f *words.Formatter, state *State, x *screen) (list []partyNumbers) {
 	all := x.isNumbers || !state.hasGroup()
 	if x.call == nil && !all {
 		return nil
@@ -58,7 +58,7 @@ func (s *Site) numbersFor(f *view.Formatter, state *State, x *screen) (list []pa
 type watch struct{ Office, Officers string }
 
 // onCall returns whom the ladder names now, each officer under the first office that does.
-func onCall(f *view.Formatter, state *State) (list []watch) {
+func onCall(f *words.Formatter, state *State) (list []watch) {
 	l := state.CachedStatus.Ladder
 	if l == nil {
 		return nil

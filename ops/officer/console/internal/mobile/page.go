@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // page is the data of the template "screen".
@@ -164,7 +164,7 @@ func (w *rowWriter) addRows(ctx context.Context, p *page, x *screen) {
 	}
 }
 
-func describeFailure(f *view.Formatter, err error) []string {
+func describeFailure(f *words.Formatter, err error) []string {
 	failure := fault.Explain(err)
 	text, next, detail := failure.In(f.Book)
 	if failure.Code == string(hotline.CodeUnknown) {
@@ -174,7 +174,7 @@ func describeFailure(f *view.Formatter, err error) []string {
 }
 
 // addStatements lays out the statements or the draft of a screen.
-func (s *Site) addStatements(p *page, f *view.Formatter, state *State, x *screen) {
+func (s *Site) addStatements(p *page, f *words.Formatter, state *State, x *screen) {
 	if x.draft != nil {
 		for _, r := range x.draft.Readings {
 			p.Statements = append(p.Statements, s.newShownStatement(f, state, r, x.task.TLP(), x.background))
@@ -211,11 +211,11 @@ func (s *Site) addStatements(p *page, f *view.Formatter, state *State, x *screen
 	}
 }
 
-func (s *Site) layOut(f *view.Formatter, state *State, st *statement) shownStatement {
+func (s *Site) layOut(f *words.Formatter, state *State, st *statement) shownStatement {
 	return s.newShownStatement(f, state, s.desk.LayOut(f.Book, st.Statement, st.body), st.label, st.background)
 }
 
-func (s *Site) newShownStatement(f *view.Formatter, state *State, r Reading, label hotline.TLP, b background) shownStatement {
+func (s *Site) newShownStatement(f *words.Formatter, state *State, r Reading, label hotline.TLP, b background) shownStatement {
 	shown := shownStatement{Reading: r, Label: label, Translation: prose.Translate(f.Book, r.Words, r.Language)}
 	if b.names != nil {
 		shown.Case = f.CaseTitle(&b.names.Header, b.names.Body, state.Party())
@@ -239,7 +239,7 @@ func (x *shownStatement) omitAddresses(st *statement) {
 	}
 }
 
-func newButton(f *view.Formatter, state *State, x *screen, o *offer) button {
+func newButton(f *words.Formatter, state *State, x *screen, o *offer) button {
 	b := button{Kind: o.kind, Challenge: o.challenge, Label: o.kind.Label(f, o.peer)}
 	switch o.kind {
 	case acknowledge:
@@ -262,7 +262,7 @@ func newButton(f *view.Formatter, state *State, x *screen, o *offer) button {
 }
 
 // Label returns the words on the button of an act.
-func (k ActKind) Label(f *view.Formatter, peer hotline.Party) string {
+func (k ActKind) Label(f *words.Formatter, peer hotline.Party) string {
 	switch k {
 	case acknowledge:
 		return f.Text("console.acknowledge")
@@ -277,6 +277,6 @@ func (k ActKind) Label(f *view.Formatter, peer hotline.Party) string {
 }
 
 // CertificateNotice warns of the end of a site's certificate.
-func CertificateNotice(f *view.Formatter, ends hotline.Time) string {
+func CertificateNotice(f *words.Formatter, ends hotline.Time) string {
 	return f.Text("mobile.certificate-ends", "time", ends.Std().Format("2006-01-02 15:04 UTC"))
 }

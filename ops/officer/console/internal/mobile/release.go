@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // offersRelease reports whether the ministry lets this officer's telephones release. The settings
@@ -45,7 +45,7 @@ func (s *Site) ForbidRelease(id string) error {
 
 // newDraftScreen shows a draft whole with the button that releases it, or else says why that needs
 // a desk. No other function decides whether a telephone may release.
-func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *screen {
+func (s *Site) newDraftScreen(ctx context.Context, c *call, t *words.Task) *screen {
 	atDesk := func(why sentence) *screen {
 		return &screen{task: t, needsDesk: why}
 	}
@@ -86,7 +86,7 @@ func (s *Site) newDraftScreen(ctx context.Context, c *call, t *view.Task) *scree
 	case !s.mayShow(hotline.StrictestTLP(review.Label, t.TLP())):
 		return atDesk(say("mobile.draft-above-label"))
 	case refusal != nil:
-		return atDesk(func(f *view.Formatter) string { return refusal[0] + "\n" + f.Text("mobile.needs-desk") })
+		return atDesk(func(f *words.Formatter) string { return refusal[0] + "\n" + f.Text("mobile.needs-desk") })
 	case flood == nil && (d.Further != nil || t.Together != nil):
 		return atDesk(say("mobile.draft-in-parts"))
 	case flood == nil && evidence != nil && evidence.File != nil:
@@ -150,7 +150,7 @@ func (d *deed) afterFlood(flood *flood.Release) *screen {
 	var released []hotline.Party
 	for _, l := range flood.Lines {
 		d.note(l.Party, flood.Drafts(l)[0].Statement.ID.String(), l.Err)
-		for _, sent := range []*view.Sent{l.Sent, l.ListSent} {
+		for _, sent := range []*words.Sent{l.Sent, l.ListSent} {
 			if sent != nil {
 				d.sent = append(d.sent, sent)
 			}
@@ -161,7 +161,7 @@ func (d *deed) afterFlood(flood *flood.Release) *screen {
 	}
 	next := &screen{failure: flood.Err()}
 	if released != nil {
-		next.notice = func(f *view.Formatter) string {
+		next.notice = func(f *words.Formatter) string {
 			return f.Text("mobile.flood-released", "parties", f.PartyNames(released))
 		}
 	}

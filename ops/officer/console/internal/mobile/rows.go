@@ -9,9 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -64,15 +63,15 @@ type stateLink struct{ Key, Name string }
 type rowWriter struct {
 	*Site
 	*call
-	format *view.Formatter
+	format *words.Formatter
 }
 
 // alsoRings returns the first alarm that a screen lacks, or nil. On the screen of a task, it must
 // be at least as urgent as that.
 func (w *rowWriter) alsoRings(x *screen) *taskRow {
 	for _, t := range w.board.Rings {
-		isShown := func(shown view.Task) bool { return keyOf(&shown) == keyOf(&t) }
-		if x.task == nil || !isShown(*x.task) && !slices.ContainsFunc(x.alike, isShown) && view.CompareUrgency(&t, x.task) <= 0 {
+		isShown := func(shown words.Task) bool { return keyOf(&shown) == keyOf(&t) }
+		if x.task == nil || !isShown(*x.task) && !slices.ContainsFunc(x.alike, isShown) && words.CompareUrgency(&t, x.task) <= 0 {
 			return &taskRow{marks: marks{Key: keyOf(&t), Status: t.Status, Precedence: t.Precedence}, Button: isForReading(&t)}
 		}
 	}
@@ -87,7 +86,7 @@ func (w *rowWriter) timeUntil(due hotline.Time) timeLeft {
 	return timeLeft{Left: w.format.TimeLeft(due, now), Late: due < now}
 }
 
-func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
+func (w *rowWriter) task(ctx context.Context, t *words.Task) taskRow {
 	f := w.format
 	part, isWhole := worklist.TaskUpTo(t, w.config.label)
 	r := taskRow{Card: w.desk.Card(w.book, cmp.Or(part, t)), Button: isForReading(t),
@@ -115,9 +114,9 @@ func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 		r.Step = f.Text("console.not-your-seat", "seat", f.Word(codebook.Seats, t.Seat.String()))
 	case t.Class == hotline.DutyAcknowledge && t.Action == 0:
 		r.Step = f.Text("console.not-yours")
-	case t.Action == view.SendAgain:
+	case t.Action == words.SendAgain:
 		r.Step = f.Text("mobile.task-at-desk", "task", f.Text("attention.resend"))
-	case t.Action == view.FillForm && part != nil:
+	case t.Action == words.FillForm && part != nil:
 		r.Step = f.Text("mobile.task-at-desk", "task", r.name)
 	case awaitsPeer(t) && r.Trouble == "":
 		r.Step = r.name
@@ -126,7 +125,7 @@ func (w *rowWriter) task(ctx context.Context, t *view.Task) taskRow {
 }
 
 // addTitle adds the title of the case to which the duty director is called.
-func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *view.Task) {
+func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *words.Task) {
 	switch source := w.state.ReadCaseTitleSource(ctx, &hotline.Header{Kind: hotline.KindText, Case: t.Case}); {
 	case source == nil:
 	case w.mayShow(source.Label()):
@@ -138,10 +137,10 @@ func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *view.Task) {
 }
 
 // acknowledged returns the row of something that can be read again.
-func (w *rowWriter) acknowledged(ctx context.Context, t *view.Task) taskRow {
+func (w *rowWriter) acknowledged(ctx context.Context, t *words.Task) taskRow {
 	r := w.task(ctx, t)
 	r.Key, r.Button, r.Step = keyOfAcknowledged(t), true, ""
-	r.When = w.format.Text("mobile.again-at", "time", business.Minute(t.Opened))
+	r.When = w.format.Text("mobile.again-at", "time", words.Minute(t.Opened))
 	if !w.mayShow(t.TLP()) {
 		r.Card = Card{Heading: w.format.Text("mobile.at-desk-with", "party", w.format.PartyName(t.Peer))}
 	}
@@ -149,7 +148,7 @@ func (w *rowWriter) acknowledged(ctx context.Context, t *view.Task) taskRow {
 }
 
 // withoutContent returns the card of a task that is above the label.
-func (w *rowWriter) withoutContent(t *view.Task, whole Card) Card {
+func (w *rowWriter) withoutContent(t *words.Task, whole Card) Card {
 	f, trouble := w.format, whole.Trouble
 	switch {
 	case t.Item.Cause == desk.CauseDirector:
@@ -159,7 +158,7 @@ func (w *rowWriter) withoutContent(t *view.Task, whole Card) Card {
 		return Card{Heading: trouble, Advice: f.Advice(&t.Item)}
 	case t.Class == hotline.DutyAcknowledge:
 		return Card{Heading: f.Text("mobile.waits", "party", f.PartyName(t.Peer)), Advice: f.Advice(&t.Item)}
-	case t.Action == view.Release:
+	case t.Action == words.Release:
 		return Card{Heading: f.Text("console.draft-for-you", "precedence", f.Precedence(t.Precedence))}
 	case t.Peer != "":
 		return Card{Heading: f.Text("mobile.at-desk-with", "party", f.PartyName(t.Peer))}
@@ -169,7 +168,7 @@ func (w *rowWriter) withoutContent(t *view.Task, whole Card) Card {
 
 func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRow {
 	r := attackRow{marks: marks{Status: s.Status, Precedence: s.Precedence}}
-	var withheld []*view.Attack
+	var withheld []*words.Attack
 	for _, a := range s.Rows {
 		if a.First.GoesOn() || a.Movers != nil {
 			r.States = append(r.States, stateLink{keyOfAttack(a), w.format.PartyName(otherParty(a, w.state.Party()))})
@@ -185,7 +184,7 @@ func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRo
 	}
 	writer := &situation.Writer{Formatter: w.format}
 	r.Text, r.Label = writer.Write(part), part.Label
-	for _, l := range writer.Plain(r.Text, business.Minute) {
+	for _, l := range writer.Plain(r.Text, words.Minute) {
 		line := plainRow{PlainLine: l, timeLeft: w.timeUntil(l.Due)}
 		if l.Todo != nil && l.Todo.Item != nil && w.board.findTask(keyOf(l.Todo.Item.Task)) != nil {
 			line.Task = new(w.task(ctx, l.Todo.Item.Task))
@@ -207,7 +206,7 @@ func (r attackRow) shows(e entry) bool {
 }
 
 // otherParty returns the state with which a party deals in an attack.
-func otherParty(a *view.Attack, self hotline.Party) hotline.Party {
+func otherParty(a *words.Attack, self hotline.Party) hotline.Party {
 	if a.First.Other == self {
 		return a.First.Victim
 	}

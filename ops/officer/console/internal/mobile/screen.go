@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // maxShown limits the statements on one screen.
@@ -33,16 +33,16 @@ type screen struct {
 	failure error    // why it has not happened, or nil
 
 	// At most one of these says what the screen is about.
-	task      *view.Task
+	task      *words.Task
 	attack    string // its key; the screen shows it as it stands now
 	isTrial   bool
 	isNumbers bool
-	done      *view.Task // that the officer has just acknowledged
+	done      *words.Task // that the officer has just acknowledged
 
 	// again is set on the list of what can be read again, and with a task from that list.
 	again *acknowledged
 
-	alike      []view.Task // that the button for task ends too
+	alike      []words.Task // that the button for task ends too
 	statements []statement
 	missing    int // statements that belong on the screen, and are not
 	addresses  *caseAddresses
@@ -59,41 +59,43 @@ func (x *screen) isList() bool {
 }
 
 // sentence is a text that waits for its reader's language.
-type sentence func(*view.Formatter) string
+type sentence func(*words.Formatter) string
 
-func say(k codebook.Key) sentence { return func(f *view.Formatter) string { return f.Text(k) } }
+func say(k codebook.Key) sentence { return func(f *words.Formatter) string { return f.Text(k) } }
 
 // explain returns the cause of a failure, without its hint.
 func explain(err error) sentence {
-	return func(f *view.Formatter) string {
+	return func(f *words.Formatter) string {
 		text, _, _ := fault.Explain(err).In(f.Book)
 		return text
 	}
 }
 
 // keyOf names a task in the calls of the page.
-func keyOf(t *view.Task) string {
+func keyOf(t *words.Task) string {
 	return fmt.Sprintf("%s-%s-%d-%d-%s", t.Subject, t.Peer, t.Class, t.Seat, t.Item.Cause)
 }
 
-func keyOfAttack(a *view.Attack) string {
+func keyOfAttack(a *words.Attack) string {
 	return fmt.Sprintf("attack-%s-%s-%s", a.ID.ID, a.First.Victim, a.First.Other)
 }
 
 // isAcknowledgement reports whether this officer can acknowledge what a task is about.
-func isAcknowledgement(t *view.Task) bool { return t.Class == hotline.DutyAcknowledge && t.Action != 0 }
+func isAcknowledgement(t *words.Task) bool {
+	return t.Class == hotline.DutyAcknowledge && t.Action != 0
+}
 
 // isForReading reports whether the screen of a task has more than its card: the button that ends
 // it, or the attack to which the director is called.
-func isForReading(t *view.Task) bool {
-	return isAcknowledgement(t) || t.Action == view.Telephone || t.Action == view.Release || t.Item.Cause == desk.CauseDirector
+func isForReading(t *words.Task) bool {
+	return isAcknowledgement(t) || t.Action == words.Telephone || t.Action == words.Release || t.Item.Cause == desk.CauseDirector
 }
 
 // firstScreen saves the officer a tap: it is that of an alarm which a telephone can answer, if none
 // is more urgent.
 func (s *Site) firstScreen(ctx context.Context, c *call) *screen {
 	for _, t := range c.board.Rings {
-		if isForReading(&t) && view.CompareUrgency(&t, &c.board.Rings[0]) <= 0 {
+		if isForReading(&t) && words.CompareUrgency(&t, &c.board.Rings[0]) <= 0 {
 			return s.newTaskScreen(ctx, c, &t)
 		}
 	}
@@ -162,7 +164,7 @@ func (s *State) ourAcknowledgements() []desk.DutyView {
 }
 
 // newEndedScreen returns the list, and names the colleague who has acknowledged. t may be nil.
-func newEndedScreen(ctx context.Context, state *State, t *view.Task) *screen {
+func newEndedScreen(ctx context.Context, state *State, t *words.Task) *screen {
 	if t != nil && t.Class == hotline.DutyAcknowledge {
 		unnamed := hotline.Refuse(hotline.CodeNotOwed, "acknowledged already")
 		if named := state.Reader().NameWhoHasIt(ctx, t.Subject, t.Case, unnamed); named != unnamed {
@@ -178,7 +180,7 @@ var attackKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, 
 
 // newAttackScreen has the numbers of the states in an attack, the call for the director, and the
 // statements that give its addresses, the newest first.
-func (s *Site) newAttackScreen(ctx context.Context, state *State, a *view.Attack) *screen {
+func (s *Site) newAttackScreen(ctx context.Context, state *State, a *words.Attack) *screen {
 	x := &screen{attack: keyOfAttack(a), call: otherParties(a, state.Party())}
 	other := otherParty(a, state.Party())
 	x.offerDirector(state, offer{peer: other, subject: a.First.Last.ID, in: &a.ID, status: a.Status})
@@ -202,7 +204,7 @@ func (s *Site) newAttackScreen(ctx context.Context, state *State, a *view.Attack
 }
 
 // otherParties returns the states that take part in an attack, without ours.
-func otherParties(a *view.Attack, self hotline.Party) []hotline.Party {
+func otherParties(a *words.Attack, self hotline.Party) []hotline.Party {
 	all := slices.Concat([]hotline.Party{a.First.Other}, a.Victims, a.Movers, a.Reporters)
 	return slices.DeleteFunc(all, func(p hotline.Party) bool { return p == self })
 }
@@ -215,7 +217,7 @@ func (x *screen) offerDirector(state *State, o offer) {
 	}
 }
 
-func (s *Site) newTaskScreen(ctx context.Context, c *call, t *view.Task) *screen {
+func (s *Site) newTaskScreen(ctx context.Context, c *call, t *words.Task) *screen {
 	state := &c.state
 	if !state.hasGroup() {
 		return new(screen) // It says so, and has the numbers.
@@ -225,7 +227,7 @@ func (s *Site) newTaskScreen(ctx context.Context, c *call, t *view.Task) *screen
 	switch {
 	case isAcknowledgement(t):
 		return s.newStatementScreen(ctx, state, t)
-	case t.Action == view.Release:
+	case t.Action == words.Release:
 		return s.newDraftScreen(ctx, c, t)
 	case asksForCall(t):
 		return s.newCallScreen(ctx, c, t)
@@ -247,7 +249,7 @@ func (s *Site) newTaskScreen(ctx context.Context, c *call, t *view.Task) *screen
 }
 
 // newDirectorScreen has the attack to which the director is called, with the numbers of its states.
-func newDirectorScreen(c *call, t *view.Task) *screen {
+func newDirectorScreen(c *call, t *words.Task) *screen {
 	x := &screen{task: t, needsDesk: say("mobile.director-at-desk")}
 	if s := c.board.attackIn(t.Case); s != nil {
 		x.call = otherParties(s.Rows[0], c.state.Party())
@@ -257,7 +259,7 @@ func newDirectorScreen(c *call, t *view.Task) *screen {
 
 // newCallScreen has all about which a state must be telephoned, because one "I have telephoned"
 // ends the reminders for all of it.
-func (s *Site) newCallScreen(ctx context.Context, c *call, t *view.Task) *screen {
+func (s *Site) newCallScreen(ctx context.Context, c *call, t *words.Task) *screen {
 	x := &screen{task: t, call: []hotline.Party{t.Peer}}
 	for _, other := range c.board.tasks() {
 		if asksForCall(&other) && other.Item.TakenBy == "" && other.Peer == t.Peer && keyOf(&other) != keyOf(t) {
@@ -265,7 +267,7 @@ func (s *Site) newCallScreen(ctx context.Context, c *call, t *view.Task) *screen
 		}
 	}
 	var ids []hotline.ID
-	for _, row := range append([]view.Task{*t}, x.alike...) {
+	for _, row := range append([]words.Task{*t}, x.alike...) {
 		ids = appendNew(ids, row.Subject)
 		for _, d := range c.state.Status.Duties {
 			if row.Count > 1 && d.Overdue && d.Class == row.Class && d.Peer == row.Peer && d.Status == row.Status &&
@@ -290,7 +292,7 @@ func appendNew(ids []hotline.ID, id hotline.ID) []hotline.ID {
 
 // newStatementScreen has the statements of a task to acknowledge, and the button if they wait for
 // this officer.
-func (s *Site) newStatementScreen(ctx context.Context, state *State, t *view.Task) *screen {
+func (s *Site) newStatementScreen(ctx context.Context, state *State, t *words.Task) *screen {
 	x := &screen{task: t}
 	// One part of a correction would mislead without the others.
 	isWithheld := t.Correction != nil && !s.mayShow(t.TLP())
@@ -363,7 +365,7 @@ func isNotOwed(err error) bool {
 
 // subjectsOf returns the statements that an alarm stands for: one, the parts of a correction, or
 // the first few of a folded row.
-func (s *State) subjectsOf(t *view.Task) (ids []hotline.ID) {
+func (s *State) subjectsOf(t *words.Task) (ids []hotline.ID) {
 	for _, part := range t.Parts {
 		ids = appendNew(ids, part.Subject)
 	}

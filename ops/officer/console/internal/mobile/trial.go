@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 func newTrialScreen(state *State) *screen {
@@ -47,7 +47,7 @@ func (s *Site) try(ctx context.Context, c *call) (*screen, error) {
 	} else if state.Self.Has(hotline.Releaser) {
 		lines = append(lines, c.book.Text("mobile.releases-not"))
 	}
-	next.notice = func(*view.Formatter) string { return strings.Join(lines, "\n") }
+	next.notice = func(*words.Formatter) string { return strings.Join(lines, "\n") }
 	return next, s.telephones.update(func(l *List) error {
 		t := l.findPaired(c.telephone.ID)
 		if t == nil {

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // addressLists holds the values of a case or a statement, for the desk and the telephone.
@@ -78,7 +78,7 @@ func newAddressLists(r *web.Request, i *session.Session, listings []indicators.L
 			signs = append(signs, value(text))
 			continue
 		}
-		cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{l.Row}}, 1, r.Now()).Rows[0]
+		cells := words.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{l.Row}}, 1, r.Now()).Rows[0]
 		sources, targets = append(sources, value(l.Row.Source)), append(targets, value(cells.Target))
 	}
 	s.Sources = newTruncatedList(r.Translate("seen-sources"), sources)

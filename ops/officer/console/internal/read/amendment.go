@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -26,7 +26,7 @@ type amendment struct {
 // newAmendments returns the amendments among what needs a person. Their words come from the
 // documents that this desk has verified.
 func newAmendments(b *codebook.Book, i *session.Session, v *desk.StatusView) (list []amendment) {
-	for _, it := range view.AttentionFromStatus(v).Items {
+	for _, it := range words.AttentionFromStatus(v).Items {
 		if it.Version == 0 {
 			continue
 		}

@@ -12,14 +12,14 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var caseTemplate = web.NewTemplate[*casePage]("case")
 
 // casePage is one case: how it stands, its conversation, and what is owed in it.
 type casePage struct {
-	*view.Case
+	*words.Case
 	Instrument string
 	Path       string
 	Title      string
@@ -163,11 +163,11 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 	for n := range next {
 		next[n].Allowed = next[n].Allowed && !i.IsOnlyReleaser(next[n].Form, p.Status)
 	}
-	slices.SortStableFunc(next, func(x, y view.CaseAction) int {
+	slices.SortStableFunc(next, func(x, y words.CaseAction) int {
 		return cmp.Or(rankAction(&x)-rankAction(&y), cmp.Compare(dutyDeadline(&x), dutyDeadline(&y)))
 	})
 	// List acknowledging only once among the next steps, since each message has its own button.
-	next = slices.CompactFunc(next, func(x, y view.CaseAction) bool {
+	next = slices.CompactFunc(next, func(x, y words.CaseAction) bool {
 		return x.Do == "acknowledge" && y.Do == x.Do && x.Allowed == y.Allowed
 	})
 	next = withOnePassing(next)
@@ -188,7 +188,7 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 			continue
 		}
 		// The menu is folded away, and a mistake must be quick to take back even after the end.
-		isInSight := p.State == view.CaseOpen || a.Form == hotline.KindRetract
+		isInSight := p.State == words.CaseOpen || a.Form == hotline.KindRetract
 		if isInSight && a.Form != hotline.KindProgress && slices.Contains(web.ShortForms, a.Form) {
 			p.Reports = append(p.Reports, p.linkToForm(r, i, a))
 		} else {
@@ -198,7 +198,7 @@ func (p *casePage) addActions(r *web.Request, i *session.Session) {
 }
 
 // linkToForm returns the link to the form of an action.
-func (p *casePage) linkToForm(r *web.Request, i *session.Session, a view.CaseAction) web.Link {
+func (p *casePage) linkToForm(r *web.Request, i *session.Session, a words.CaseAction) web.Link {
 	kind := a.Form.String()
 	x := web.Link{ID: "do-" + kind, Path: "/write/" + p.Instrument + "/" + kind + "?about=" + a.About.String(),
 		Label: r.TranslateFormText("does-" + kind)}
@@ -232,7 +232,7 @@ func (p *casePage) isLastWord(id hotline.ID) bool {
 	return slices.ContainsFunc(p.Words, func(w casefile.Attack) bool { return w.Word != nil && w.Word.ID == id })
 }
 
-func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.CaseAction) nextStep {
+func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a words.CaseAction) nextStep {
 	x, words := nextStep{CaseAction: a}, r.Formatter()
 	switch a.Do {
 	case "acknowledge":
@@ -288,5 +288,5 @@ func (p *casePage) nextStepForAction(r *web.Request, i *session.Session, a view.
 
 // IsVote reports whether a question opened the case. The page then begins with it.
 func (p *casePage) IsVote() bool {
-	return slices.ContainsFunc(p.Questions, func(q view.Counted) bool { return q.ID == p.ID.ID })
+	return slices.ContainsFunc(p.Questions, func(q words.Counted) bool { return q.ID == p.ID.ID })
 }

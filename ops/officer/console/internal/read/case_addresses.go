@@ -13,13 +13,13 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // trafficSummary holds all addresses and indicators of a case, with the facts of the statement that
 // describes the event best.
 type trafficSummary struct {
-	*view.Entry
+	*words.Entry
 	addressLists
 	Newest    truncatedList // those of Sources that the newest of several rounds names
 	Truncated bool          // the case has more addresses than the desk reads
@@ -34,7 +34,7 @@ type trafficSummary struct {
 	Formats   []web.Link
 }
 
-func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *trafficSummary {
+func newTrafficSummary(r *web.Request, i *session.Session, c *words.Case) *trafficSummary {
 	e := c.Seen
 	if e == nil {
 		if len(c.Addresses)+len(c.Beginnings) == 0 {
@@ -66,8 +66,8 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *traffi
 }
 
 // addChanges adds the buttons Add and Correct. A party corrects only what it has listed itself.
-func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.Case) {
-	subjects := slices.DeleteFunc(slices.Concat(c.Beginnings, c.Alerts), func(e *view.Entry) bool {
+func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *words.Case) {
+	subjects := slices.DeleteFunc(slices.Concat(c.Beginnings, c.Alerts), func(e *words.Entry) bool {
 		isReader := func(p hotline.Party) bool { return p == e.Header.From || slices.Contains(e.Header.To, p) }
 		return !slices.ContainsFunc(listeners(i, c), isReader)
 	})
@@ -76,7 +76,7 @@ func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.
 	}
 	about := subjects[len(subjects)-1].ID
 	s.Changes = []web.Link{{ID: "add-address", Path: i.FormURL(hotline.KindSupplement, about) + "&change=add", Label: r.Translate("seen-add")}}
-	lists := func(e *view.Entry) bool { return len(casefile.Listed(e.Body)) > 0 }
+	lists := func(e *words.Entry) bool { return len(casefile.Listed(e.Body)) > 0 }
 	if s.Copy != "" && (len(c.Alerts) > 0 || slices.ContainsFunc(c.Retractable, lists)) {
 		correct := correctLink(r, i, c.ID, about)
 		correct.ID = "correct-address"
@@ -85,7 +85,7 @@ func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.
 }
 
 // addAddresses adds the listings of the case, and their text for the clipboard.
-func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *view.Case) {
+func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *words.Case) {
 	var standing hotline.Traffic
 	var lines, others []string
 	var first, last hotline.Time
@@ -97,7 +97,7 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *vie
 		}
 		switch label = hotline.StrictestTLP(label, l.TLP); {
 		case l.State != indicators.Added:
-			others = append(others, r.Formatter().ListingMark(&l)+": "+view.ListingText(&l))
+			others = append(others, r.Formatter().ListingMark(&l)+": "+words.ListingText(&l))
 		case text != "":
 			lines = append(lines, text)
 		default:
@@ -139,9 +139,9 @@ func formatPeriod(first, last, now hotline.Time) string {
 
 // addFormats adds the downloads. All hold the whole case, except the abuse report: it goes to a
 // provider, on the word of one statement.
-func (s *trafficSummary) addFormats(i *session.Session, c *view.Case) {
+func (s *trafficSummary) addFormats(i *session.Session, c *words.Case) {
 	e := s.Entry
-	if i.Reader().SignatureStatus(e.Statement) != view.Verified {
+	if i.Reader().SignatureStatus(e.Statement) != words.Verified {
 		return
 	}
 	add := func(format, query string) {
@@ -163,7 +163,7 @@ func (s *trafficSummary) addFormats(i *session.Session, c *view.Case) {
 }
 
 // linksToCases returns the links to the cases that an inquiry ties to c.
-func linksToCases(r *web.Request, i *session.Session, c *view.Case) (list []web.Link) {
+func linksToCases(r *web.Request, i *session.Session, c *words.Case) (list []web.Link) {
 	for _, x := range c.Linked {
 		parties := r.Formatter().PartyNames(x.Parties)
 		label := map[string]string{"passes-on": r.Translate("linked-passes-on", "parties", parties),

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // sourceLists is the data of the part "source-lists": the files with all sources of a flood, of
@@ -36,7 +36,7 @@ type sourceList struct {
 
 // newSourceLists returns nil if the case has neither a list nor several rounds.
 func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourceLists {
-	samples := view.SamplesIn(f)
+	samples := words.SamplesIn(f)
 	var lists []sourceList
 	for _, s := range samples {
 		lists = append(lists, sourceList{"/file/" + i.Name + "/" + s.List.String(), s.LastSeen})

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // reportForm is the short form of a report or retraction. It posts to the full form, which takes
@@ -58,7 +58,7 @@ const maxReportSubjects = 12
 
 // newReportForm returns the form to embed in the case page, of the kind that the HTTP parameter
 // "write" names, or nil.
-func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportForm, error) {
+func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportForm, error) {
 	kind, _ := hotline.KindByName(r.FormValue("write"))
 	subjects := c.Alerts
 	if !casefile.IsReport(kind) { // a report follows an alert
@@ -69,7 +69,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	if !slices.Contains(web.ShortForms, kind) || len(subjects) == 0 || !i.MaySignKind(kind) {
 		return nil, nil
 	}
-	chosen := slices.IndexFunc(subjects, func(e *view.Entry) bool { return e.ID.String() == r.FormValue("about") })
+	chosen := slices.IndexFunc(subjects, func(e *words.Entry) bool { return e.ID.String() == r.FormValue("about") })
 	if chosen < 0 && kind == hotline.KindRetract && r.FormValue("about") != "" {
 		return nil, nil // an old link must not retract another statement
 	}
@@ -141,7 +141,7 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 
 // wrongOnTrail returns the values that we have passed on in a case, and that the victim has taken
 // back since.
-func wrongOnTrail(c *view.Case) (values []string) {
+func wrongOnTrail(c *words.Case) (values []string) {
 	for _, a := range c.Next {
 		if a.Step != nil && c.File.Find(a.About) != nil {
 			values = append(values, a.Step.Wrong...)
@@ -152,7 +152,7 @@ func wrongOnTrail(c *view.Case) (values []string) {
 
 // addCorrection adds the questions of the button Correct. What the victim of a trail has taken back
 // is ticked.
-func (f *reportForm) addCorrection(r *web.Request, g *guide.Guide, stored form.Answers, c *view.Case) {
+func (f *reportForm) addCorrection(r *web.Request, g *guide.Guide, stored form.Answers, c *words.Case) {
 	f.Title = r.Translate("seen-correct-title")
 	for _, q := range g.Questions {
 		if q.Name == schema.Observation {
@@ -168,7 +168,7 @@ func (f *reportForm) addCorrection(r *web.Request, g *guide.Guide, stored form.A
 			}
 			x := newShortFormField(r, &q, chosen...)
 			x.Several, x.Values = true, true
-			if q.Name == schema.Wrong && len(view.SamplesIn(c.File)) > 0 {
+			if q.Name == schema.Wrong && len(words.SamplesIn(c.File)) > 0 {
 				x.TakesOthers = true
 				x.Others = strings.Join(web.AnswersBeyondChoices(&q, stored[q.Name]), "\n")
 			}

@@ -16,13 +16,13 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
 // standing is the top of a case: how it stands, whose turn it is, and what was said last.
 type standing struct {
-	view.Standing
+	words.Standing
 	Situations []*situationRow
 	GoesOn     bool         // an attack does, so its table takes the place of the sentence
 	Since      hotline.Time // of the statement that is its source; 0 if there is none
@@ -56,7 +56,7 @@ const (
 
 // threadOfCase is a case with its statements laid out.
 type threadOfCase struct {
-	*view.Case
+	*words.Case
 	Thread *thread
 }
 
@@ -64,16 +64,16 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	s := &standing{Standing: r.Formatter().Standing(p.Case, i.Party())}
 	told := p.chooseSentence(r, i, s)
 	s.Situations = p.situations(r, i)
-	s.GoesOn = slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() })
+	s.GoesOn = slices.ContainsFunc(p.AttackRows, func(a words.Attack) bool { return a.First.GoesOn() })
 	isInRow := func(w *casefile.Attack) bool {
-		return slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool {
+		return slices.ContainsFunc(p.AttackRows, func(a words.Attack) bool {
 			return a.First.GoesOn() && (a.First.Other == w.Other && slices.Contains(a.Victims, w.Victim) || w.PassedOn)
 		})
 	}
 	for n := range p.Words {
 		// Silence matters once the other side calls its part done.
 		if w := &p.Words[n]; !isInRow(w) && (told == nil || w.Victim != told.Victim || w.Other != told.Other) &&
-			(w.Says != 0 || w.Unread > 0 || p.State == view.CaseClosed || w.Reply != nil) {
+			(w.Says != 0 || w.Unread > 0 || p.State == words.CaseClosed || w.Reply != nil) {
 			s.Victims = append(s.Victims, prose.Word(r.Book, w, r.Formatter().PartyName(w.Victim)))
 		}
 	}
@@ -102,7 +102,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 // own for all that is owed in this case, and for its votes.
 func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*situationRow) {
 	status := i.CurrentStatus()
-	l := worklist.NewList(new(view.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
+	l := worklist.NewList(new(words.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
 	if status.Status != nil {
 		l = status.OpenItems(r.Site.Now())
 	}
@@ -126,7 +126,7 @@ func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*si
 // report on the traffic, chooseSentence returns its attack.
 func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Attack) {
 	switch ending := describeCaseEnding(r, p.Case); {
-	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a view.Attack) bool { return a.First.GoesOn() }):
+	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a words.Attack) bool { return a.First.GoesOn() }):
 		s.Sentence, s.Class = ending, string(p.State)
 	case s.Source != nil:
 		s.Since = s.Source.Time
@@ -147,14 +147,14 @@ func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *stan
 
 // describeCaseEnding says in a sentence how a case ended. It returns "" for an open case, and for
 // one in which nothing is owed but somebody still has a move.
-func describeCaseEnding(r *web.Request, c *view.Case) string {
-	if c.State == view.CaseSettled && c.Movers != nil {
+func describeCaseEnding(r *web.Request, c *words.Case) string {
+	if c.State == words.CaseSettled && c.Movers != nil {
 		return ""
 	}
-	return map[view.CaseState]string{view.CaseClosed: r.Translate("case-closed-means"),
-		view.CaseRetracted: r.Translate("case-retracted-means"), view.CaseBelow: r.Translate("case-below-means"),
-		view.CaseSettled:                     r.Translate("case-settled-means"),
-		view.CaseState(casefile.Unconfirmed): r.Translate("case-unconfirmed-means")}[c.State]
+	return map[words.CaseState]string{words.CaseClosed: r.Translate("case-closed-means"),
+		words.CaseRetracted: r.Translate("case-retracted-means"), words.CaseBelow: r.Translate("case-below-means"),
+		words.CaseSettled:                     r.Translate("case-settled-means"),
+		words.CaseState(casefile.Unconfirmed): r.Translate("case-unconfirmed-means")}[c.State]
 }
 
 // victimButtons offers our words to each party that has warned us or reported to us, or that we

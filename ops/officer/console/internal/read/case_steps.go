@@ -9,12 +9,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // nextStep is what a case needs from our party, in words.
 type nextStep struct {
-	view.CaseAction
+	words.CaseAction
 	Text   string
 	Words  string   // first words of the statement to acknowledge, the requests to answer, or ""
 	Button button   // has no path if this officer cannot take the step
@@ -29,7 +29,7 @@ type receivedWarning struct {
 }
 
 // newReceivedWarning returns nil unless an attack on us goes on, of which we were warned.
-func newReceivedWarning(r *web.Request, c *view.Case, self hotline.Party) *receivedWarning {
+func newReceivedWarning(r *web.Request, c *words.Case, self hotline.Party) *receivedWarning {
 	for _, a := range c.Attacks {
 		for _, x := range slices.Backward(a.Lists) {
 			if facts := history.FactsOf(x.Body); facts != nil && casefile.IsReport(x.Kind) && a.Victim == self && a.GoesOn() {
@@ -46,7 +46,7 @@ const maxNextSteps = 5
 // withOnePassing keeps only the first action that passes news between a victim and a further state,
 // so that the officer sees one such button at a time. If a later one would also meet a duty, it is
 // listed as that plain duty.
-func withOnePassing(actions []view.CaseAction) (kept []view.CaseAction) {
+func withOnePassing(actions []words.CaseAction) (kept []words.CaseAction) {
 	found := false
 	for _, a := range actions {
 		passes := a.Step != nil && a.Step.Do.Passes()
@@ -63,7 +63,7 @@ func withOnePassing(actions []view.CaseAction) (kept []view.CaseAction) {
 }
 
 // rankAction returns a sort key that puts this officer's actions before those of colleagues.
-func rankAction(a *view.CaseAction) int {
+func rankAction(a *words.CaseAction) int {
 	if a.Allowed || a.Do == "release" {
 		return 0
 	}
@@ -72,7 +72,7 @@ func rankAction(a *view.CaseAction) int {
 
 // dutyDeadline returns when the form that a duty asks for is due. It returns 0 for other actions,
 // which come first.
-func dutyDeadline(a *view.CaseAction) hotline.Time {
+func dutyDeadline(a *words.CaseAction) hotline.Time {
 	if a.Do != "duty" {
 		return 0
 	}
@@ -81,7 +81,7 @@ func dutyDeadline(a *view.CaseAction) hotline.Time {
 
 // explainSuggestedForm returns a sentence that says why filling in a form is the next step of a
 // case.
-func explainSuggestedForm(r *web.Request, a *view.CaseAction) string {
+func explainSuggestedForm(r *web.Request, a *words.CaseAction) string {
 	party := r.Formatter().PartyName(a.Party)
 	if s := a.Step; s != nil && s.Untold.LifeAtRisk {
 		return r.Translate("step-risk", "party", r.Formatter().PartyName(s.Addressee()))

@@ -4,7 +4,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // questionCount is a question in a case, with its count and its verdict.
@@ -13,10 +13,10 @@ type questionCount struct {
 	Question string
 	Verdict  string
 	Bar      *casefile.VoteBar // nil if there is no count to draw
-	Rows     []view.Row
+	Rows     []words.Row
 }
 
-func newQuestionCount(r *web.Request, i *session.Session, q *view.Counted) questionCount {
+func newQuestionCount(r *web.Request, i *session.Session, q *words.Counted) questionCount {
 	rows := web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows
 	return questionCount{Path: "/statement/" + i.Name + "/" + q.ID.String(), Question: q.Asks.Text,
 		Verdict: rows[0].Value, Bar: casefile.NewVoteBar(q.Count, r.Now()), Rows: rows[1:]}

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // groupStatus is the state of one of our groups and its lines.
@@ -21,7 +21,7 @@ type groupStatus struct {
 	Findings    []web.Finding
 	UnseenDesks string          // the names of their officers
 	Calls       []desk.RungView // who would be paged for a FLASH that arrives now
-	Lines       []view.LineGroup
+	Lines       []words.LineGroup
 	Spokes      []spoke // nil unless a line is down
 	Amendments  []amendment
 	Share       bool // the convention provides for sharing weekly counts
@@ -29,9 +29,9 @@ type groupStatus struct {
 
 func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus) groupStatus {
 	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(),
-		Lines: view.GroupLines(p.Status.Peers), UnseenDesks: r.List(p.UnseenDesks)}
-	if slices.ContainsFunc(g.Lines, func(l view.LineGroup) bool { return l.Link == desk.LinkDown || l.Link == desk.LinkSilent }) {
-		g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
+		Lines: words.GroupLines(p.Status.Peers), UnseenDesks: r.List(p.UnseenDesks)}
+	if slices.ContainsFunc(g.Lines, func(l words.LineGroup) bool { return l.Link == desk.LinkDown || l.Link == desk.LinkSilent }) {
+		g.Spokes = layOutPeerDiagram(words.SplitPeerLineGroups(g.Lines, maxSpokes))
 	}
 	for _, f := range p.ReadinessFindings() {
 		g.Findings = append(g.Findings,
@@ -82,13 +82,13 @@ const maxSpokes = 8
 // spoke is the line to another party, or a bundle of such lines, in the star-shaped network diagram
 // of the system page. Our party is at 0,0.
 type spoke struct {
-	view.LineGroup
+	words.LineGroup
 	Label string // a party's code, or the number of parties in a bundle
 	X, Y  int
 }
 
 // layOutPeerDiagram places the circles of the other parties evenly on an ellipse around ours.
-func layOutPeerDiagram(lines []view.LineGroup) (list []spoke) {
+func layOutPeerDiagram(lines []words.LineGroup) (list []spoke) {
 	const width, height = 118, 66
 	first := 0.0
 	if len(lines) > 2 {

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // shownNotes is how many of the newest notes a case shows unfolded.
@@ -33,7 +33,7 @@ type notesPanel struct {
 
 // noteRow is a note with the sentences that say what it did.
 type noteRow struct {
-	view.Note
+	words.Note
 	Remarks []string
 }
 
@@ -50,7 +50,7 @@ func newNoteForm(i *session.Session, in hotline.CaseID, status hotline.Status) n
 }
 
 // newNotesPanel returns the panel of a case, or nil if this officer may not read notes.
-func newNotesPanel(r *web.Request, i *session.Session, c *view.Case) *notesPanel {
+func newNotesPanel(r *web.Request, i *session.Session, c *words.Case) *notesPanel {
 	if !i.Profile().MayKeepNotes() {
 		return nil
 	}
@@ -75,7 +75,7 @@ func newNotesPanel(r *web.Request, i *session.Session, c *view.Case) *notesPanel
 	return p
 }
 
-func newNoteRow(r *web.Request, n *view.Note) *noteRow {
+func newNoteRow(r *web.Request, n *words.Note) *noteRow {
 	return &noteRow{*n, r.Formatter().NoteRemarks(n)}
 }
 
@@ -92,7 +92,7 @@ type notesSummary struct {
 // summarizeNotes describes the notebook of a case as of the cached status, and sends no request.
 func summarizeNotes(r *web.Request, i *session.Session, in hotline.CaseID, status hotline.Status) (s notesSummary) {
 	list := i.CurrentStatus().Notebooks
-	n := slices.IndexFunc(list, func(b view.Notebook) bool { return b.Case == in })
+	n := slices.IndexFunc(list, func(b words.Notebook) bool { return b.Case == in })
 	if n < 0 {
 		return s
 	}

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -39,7 +39,7 @@ type alarmCard struct {
 	Notes         notesSummary // of the case to which the duty director is called
 	alarmContent
 
-	flood *view.AttackCard // set if Also holds the answers to a flood, for which the card stands
+	flood *words.AttackCard // set if Also holds the answers to a flood, for which the card stands
 }
 
 // alarmContent is what the statement of an alarm says.
@@ -51,7 +51,7 @@ type alarmContent struct {
 	TextGoesOn    bool     // Quoted has only the beginning of the text
 	Advice, Taken []string // the sender's advice and measures, as sentences
 	Requests      []string
-	Traffic       view.TrafficTable
+	Traffic       words.TrafficTable
 	Addresses     []markedValue // networks and indicators
 	MoreAddresses int
 	Remarks       []string       // disclaimers, such as that this is an exercise
@@ -88,7 +88,7 @@ func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alar
 }
 
 // newFloodAlarmCard returns the one card of the answers to a flood, with the first of them.
-func newFloodAlarmCard(i *session.Session, t task, flood *view.AttackCard, isFirst bool) alarmCard {
+func newFloodAlarmCard(i *session.Session, t task, flood *words.AttackCard, isFirst bool) alarmCard {
 	first := &flood.Rows[0]
 	c := alarmCard{task: t, IsFirst: isFirst, flood: flood, ID: fmt.Sprintf("answers-%s-%s", i.Name, t.Subject)}
 	c.Title = history.TitleOf(first.Body)
@@ -135,7 +135,7 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 		row.Act, row.Deadline = "", 0
 	}
 	if joined {
-		c.Action, c.Act = view.AcknowledgeAll, "/review/"+c.Instrument+"/"+c.Case.Key()
+		c.Action, c.Act = words.AcknowledgeAll, "/review/"+c.Instrument+"/"+c.Case.Key()
 	}
 	if joined && count > 1 {
 		c.Label = r.Translate("acknowledge-all", "count", strconv.FormatUint(count, 10))
@@ -226,7 +226,7 @@ func (c *alarmCard) addFacts(r *web.Request) {
 }
 
 func (c *alarmCard) addTraffic(r *web.Request, rows int) {
-	c.Traffic = web.StrikeWrong(view.NewTrafficTable(history.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
+	c.Traffic = web.StrikeWrong(words.NewTrafficTable(history.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
 	if c.Wrong == nil { // struck rows stay in sight
 		c.Traffic.Summary = history.FloodSummary(r.Book, c.Body)
 	}
@@ -239,7 +239,7 @@ func (c alarmCard) CSSClass() string {
 	if c.CallsDirector {
 		classes = append(classes, "director")
 	}
-	if c.AlarmSound() == view.RingFlash {
+	if c.AlarmSound() == words.RingFlash {
 		classes = append(classes, "danger")
 	} else if c.Precedence <= hotline.Immediate {
 		classes = append(classes, "next")

@@ -10,11 +10,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -66,7 +65,7 @@ func addFindings(b *mobile.Board, i *session.Session, findings []web.Finding) {
 }
 
 // MobileCard returns the words that Now has for a task.
-func MobileCard(r *web.Request, i *session.Session, of *view.Task) mobile.Card {
+func MobileCard(r *web.Request, i *session.Session, of *words.Task) mobile.Card {
 	t := newTask(r, i, *of)
 	c := mobile.Card{Trouble: t.Trouble, Heading: cmp.Or(t.Trouble, t.Report, t.Headline), Words: t.Words,
 		Advice: t.Remedy, Retracted: t.Retracted, Corrected: t.Corrected,
@@ -87,7 +86,7 @@ func MobileCard(r *web.Request, i *session.Session, of *view.Task) mobile.Card {
 	c.Lines = append(c.Lines, t.Corrects...)
 	for _, line := range t.Lines {
 		if !line.IsDeadline { // the card shows that
-			c.Business = append(c.Business, business.BusinessLine{Text: r.ShortenTimes(line.Text), Words: line.Words})
+			c.Business = append(c.Business, words.BusinessLine{Text: r.ShortenTimes(line.Text), Words: line.Words})
 		}
 	}
 	return c

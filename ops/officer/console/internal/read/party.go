@@ -7,12 +7,12 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // partyRow is the row of another party in a list on a web page.
 type partyRow struct {
-	view.Peer
+	words.Peer
 	Instrument  string
 	Path        string
 	Words       string         // first words of the newest text
@@ -43,8 +43,8 @@ func listPartyRows(i *session.Session, status *desk.StatusView) (list []partyRow
 }
 
 // businessWith returns the business between us and a party that is open now.
-func businessWith(i *session.Session, party hotline.Party) []view.Task {
-	return slices.DeleteFunc(slices.Clone(i.CurrentStatus().Business), func(t view.Task) bool {
+func businessWith(i *session.Session, party hotline.Party) []words.Task {
+	return slices.DeleteFunc(slices.Clone(i.CurrentStatus().Business), func(t words.Task) bool {
 		isOursToIt := t.Header.From == i.Party() && slices.Contains(t.Header.To, party)
 		return t.Header.From != party && !isOursToIt || t.Business.HasEnded(i.Time())
 	})

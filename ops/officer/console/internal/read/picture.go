@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var pictureTemplate = web.NewTemplate[*weeklyCountsPage]("picture")
@@ -73,7 +73,7 @@ func weeklyCountsView(r *web.Request) (*web.Response, error) {
 // fetchWeeklyIncidentCounts asks the group for each party's picture (its shared incident counts) of
 // a week. It does not wait for a group that is known to be silent.
 func fetchWeeklyIncidentCounts(i *session.Session, ctx context.Context,
-	weekStart hotline.Time) ([]view.PartyPicture, error) {
+	weekStart hotline.Time) ([]words.PartyPicture, error) {
 	if lost := i.CurrentStatus().Lost; lost != nil {
 		return nil, lost
 	}
@@ -81,7 +81,7 @@ func fetchWeeklyIncidentCounts(i *session.Session, ctx context.Context,
 }
 
 // incidentCountRows returns a row for each party, and the sum of all.
-func incidentCountRows(p *view.Formatter, list []view.PartyPicture) (rows []incidentCountRow) {
+func incidentCountRows(p *words.Formatter, list []words.PartyPicture) (rows []incidentCountRow) {
 	var all []hotline.SeenCount
 	var longest uint64
 	for _, x := range list {

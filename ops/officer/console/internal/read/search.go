@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -32,7 +32,7 @@ type searchPage struct {
 }
 
 type searchMatch struct {
-	view.Match
+	words.Match
 	Instrument string
 	Heading    string
 	With       string // the other parties, by name
@@ -44,7 +44,7 @@ func (m searchMatch) Badges() hotline.Urgency {
 }
 
 // MarkOf returns the label of an excerpt, or 0 if that of the match covers it.
-func (m searchMatch) MarkOf(e view.Excerpt) hotline.TLP { return web.IfStricter(e.TLP, m.TLP) }
+func (m searchMatch) MarkOf(e words.Excerpt) hotline.TLP { return web.IfStricter(e.TLP, m.TLP) }
 
 // searchView lists the cases, under all conventions, that match the words in the search box.
 func searchView(r *web.Request) (*web.Response, error) {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -62,7 +62,7 @@ type situationLayout struct {
 	r      *web.Request
 	i      *session.Session
 	writer situation.Writer
-	drafts []view.Task     // and the other tasks of the agenda
+	drafts []words.Task    // and the other tasks of the agenda
 	onPage *hotline.CaseID // the case whose page shows the situations, or nil
 }
 
@@ -150,7 +150,7 @@ func (x *situationLayout) addAttack(row *situationRow) {
 // idOfAttack returns an id that stays when the gravest state changes. The browser would otherwise
 // forget what is open and ticked.
 func idOfAttack(i *session.Session, s *situation.Situation) string {
-	a := slices.MinFunc(s.Rows, func(x, y *view.Attack) int {
+	a := slices.MinFunc(s.Rows, func(x, y *words.Attack) int {
 		return cmp.Or(cmp.Compare(x.First.Other, y.First.Other), cmp.Compare(x.First.Victim, y.First.Victim))
 	})
 	if s.IsFlood {
@@ -220,7 +220,7 @@ func (x *situationLayout) turn(s *situation.Situation, todo situation.Todo) todo
 	own := slices.IndexFunc(todo.Rows, x.isOnPage)
 	isOnPage := own >= 0
 	open := button{Link: web.Link{Path: x.i.CaseURL(cmp.Or(append(slices.Clip(a.Untold), a.ID)...)), Label: x.r.Translate("open-case")}}
-	switch n := slices.IndexFunc(x.drafts, func(t view.Task) bool { return isTurnDraftedIn(a, &t) }); {
+	switch n := slices.IndexFunc(x.drafts, func(t words.Task) bool { return isTurnDraftedIn(a, &t) }); {
 	case isOnPage && s.IsFlood:
 		row.Buttons = refusalButtons(x.r, x.i, todo.Rows[own])
 	case len(todo.Rows) > 1 && s.IsFlood: // the ticks do it
@@ -248,12 +248,12 @@ func (x *situationLayout) turn(s *situation.Situation, todo situation.Todo) todo
 }
 
 // isOnPage reports whether the page is that of one of a row's cases.
-func (x *situationLayout) isOnPage(a *view.Attack) bool {
+func (x *situationLayout) isOnPage(a *words.Attack) bool {
 	return x.onPage != nil && slices.Contains(a.Cases, *x.onPage)
 }
 
 // isTurnDraftedIn reports whether t is a draft of the statement that we must send next.
-func isTurnDraftedIn(a *view.Attack, t *view.Task) bool {
+func isTurnDraftedIn(a *words.Attack, t *words.Task) bool {
 	step, h := a.First.Step, t.Header
 	if t.Signer == "" || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {
 		return false
@@ -265,10 +265,10 @@ func isTurnDraftedIn(a *view.Attack, t *view.Task) bool {
 }
 
 // formOfDuty returns the button of the first duty of ours that a row stands for, or zero.
-func (x *situationLayout) formOfDuty(s *situation.Situation, a *view.Attack) web.Link {
+func (x *situationLayout) formOfDuty(s *situation.Situation, a *words.Attack) web.Link {
 	for _, it := range s.InLines {
 		t := it.Task
-		if t.Class == 0 || t.Action == 0 || it.Follows || !t.IsToldBy([]view.Attack{*a}) {
+		if t.Class == 0 || t.Action == 0 || it.Follows || !t.IsToldBy([]words.Attack{*a}) {
 			continue
 		}
 		if t.Class == hotline.DutyFinal && awaitsAcknowledgement(a) {
@@ -282,7 +282,7 @@ func (x *situationLayout) formOfDuty(s *situation.Situation, a *view.Attack) web
 }
 
 // awaitsAcknowledgement reports whether a state of the row has not acknowledged our warning.
-func awaitsAcknowledgement(a *view.Attack) bool {
+func awaitsAcknowledgement(a *words.Attack) bool {
 	for _, d := range a.Owed {
 		x := a.File.Find(d.Subject)
 		if (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) && x != nil && casefile.IsAlert(x.Kind) {

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -66,7 +66,7 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	lines, list := listCases(i, cases.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
 	p.Business.ID = "business"
-	open := worklist.NewList(&view.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
+	open := worklist.NewList(&words.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
 	for _, s := range situation.New(open).Situations {
 		p.Business.add(newSituationLayout(r, i, open).row(s))
 	}

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var statementTemplate = web.NewTemplate[*statementPage]("statement")
@@ -39,17 +39,17 @@ type statementPage struct {
 	Open       bool              // this officer can still take a position on the question
 	File       *downloadProgress // progress of the attached file; nil if there is none
 	IsList     bool              // the file is the list of a flood's sources
-	Next       *view.Step        // the next step about requests, if this officer can take it
+	Next       *words.Step       // the next step about requests, if this officer can take it
 	NextText   string
 
 	Headline string
 	Case     *hotline.CaseID // nil if the statement is in no case that our log holds
-	Traffic  view.TrafficTable
-	Details  []view.Row
-	Neutral  []view.Row // facts that say nothing
-	Envelope []view.Row // who sent it to whom, and when
-	Proofs   []view.Row // hashes and entry numbers
-	Unproven string     // why the signatures are invalid; "" if they are valid
+	Traffic  words.TrafficTable
+	Details  []words.Row
+	Neutral  []words.Row // facts that say nothing
+	Envelope []words.Row // who sent it to whom, and when
+	Proofs   []words.Row // hashes and entry numbers
+	Unproven string      // why the signatures are invalid; "" if they are valid
 }
 
 // deliveryStep says how far a statement has come on its way to one party.
@@ -92,7 +92,7 @@ var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "i
 func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body hotline.Body) *web.Response {
 	f.Headline = r.Formatter().Headline(f.Letter.Header, body, i.Party())
 	t := history.TrafficOf(body)
-	f.Traffic = web.StrikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
+	f.Traffic = web.StrikeWrong(words.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
 	f.IsList = history.IsSourceList(f.Letter.Header, body)
 	for _, row := range f.Letter.Fields {
 		switch {
@@ -167,7 +167,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 		f.Wrong = r.TakenBackIn(i, st)
 		f.Letter.Notes = append(f.Letter.Notes, f.Changes(r.Book)...)
 	}
-	if proof := i.Profile().SignatureStatus(st); proof != view.Verified {
+	if proof := i.Profile().SignatureStatus(st); proof != words.Verified {
 		f.Unproven = proof
 	}
 	f.Case = st.InCase()
@@ -223,7 +223,7 @@ func deliverySteps(r *web.Request, i *session.Session, it *desk.InboxItem) (step
 		return steps
 	}
 	i.RefreshIfSigned(r.Context())
-	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(view.Agenda)).Tasks {
+	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda)).Tasks {
 		if t.File != "" && t.Subject == it.ID {
 			steps = append(steps, deliveryStep{Party: t.Peer, Text: r.Formatter().TaskName(&t), CSSClass: "current"})
 		}

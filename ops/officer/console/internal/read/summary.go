@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/situation"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // debt is a statement that one or several parties still owe in a case.
@@ -30,7 +30,7 @@ type debt struct {
 
 // groupDutiesByKind groups the duties of our side or the other side that the same kind of
 // statement fulfils. The earliest deadline comes first.
-func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy history.Side) (list []debt) {
+func groupDutiesByKind(r *web.Request, c *words.CaseSummary, owedBy history.Side) (list []debt) {
 	isPart := map[hotline.ID]bool{} // a correction counts once
 	for _, correction := range c.File.Corrections() {
 		for _, x := range correction.Parts()[1:] {
@@ -61,13 +61,13 @@ func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy history.Side)
 }
 
 // owedStatements returns the statements that each side still owes in a case.
-func owedStatements(r *web.Request, c *view.CaseSummary) (ours, theirs []debt) {
+func owedStatements(r *web.Request, c *words.CaseSummary) (ours, theirs []debt) {
 	return groupDutiesByKind(r, c, history.OwedByUs), groupDutiesByKind(r, c, history.OwedByThem)
 }
 
 // caseLine is one case in a list.
 type caseLine struct {
-	view.CaseSummary
+	words.CaseSummary
 	Instrument     string
 	Path           string
 	Title, With    string
@@ -89,14 +89,14 @@ func (c *caseLine) join(other *caseLine) {
 	c.Owed, c.Marks = slices.Concat(c.Owed, other.Owed), slices.Concat(c.Marks, other.Marks)
 	c.Precedence = min(c.Precedence, other.Precedence)
 	// The flood is as open as its least settled case.
-	order := []view.CaseState{view.CaseOpen, view.CaseState(casefile.Unconfirmed), view.CaseSettled, view.CaseClosed, view.CaseRetracted}
+	order := []words.CaseState{words.CaseOpen, words.CaseState(casefile.Unconfirmed), words.CaseSettled, words.CaseClosed, words.CaseRetracted}
 	if slices.Index(order, other.State) < slices.Index(order, c.State) {
 		c.State = other.State
 	}
 }
 
 // badgesOf returns the status and the precedence of a case, for the part "urgency".
-func badgesOf(c *view.CaseSummary) hotline.Urgency {
+func badgesOf(c *words.CaseSummary) hotline.Urgency {
 	return hotline.Urgency{Status: c.Status, Precedence: c.Precedence}
 }
 
@@ -107,7 +107,7 @@ func (c caseLine) Badges() hotline.Urgency { return badgesOf(&c.CaseSummary) }
 // returns nil if nothing is owed.
 func (c caseLine) NextDebt() *debt {
 	debts := slices.Concat(c.WeOwe, c.TheyOwe)
-	if c.State != view.CaseOpen || len(debts) == 0 {
+	if c.State != words.CaseOpen || len(debts) == 0 {
 		return nil
 	}
 	return &debts[0]
@@ -115,12 +115,12 @@ func (c caseLine) NextDebt() *debt {
 
 // ShowsState reports whether the row names the state of its case. "Settled" would contradict a
 // next step.
-func (c caseLine) ShowsState() bool { return c.State != view.CaseSettled || c.Steps == nil }
+func (c caseLine) ShowsState() bool { return c.State != words.CaseSettled || c.Steps == nil }
 
 // stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
-func stepsIn(i *session.Session, id hotline.CaseID) (steps []view.Task) {
-	a := cmp.Or(i.CurrentStatus().Agenda, new(view.Agenda))
-	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+func stepsIn(i *session.Session, id hotline.CaseID) (steps []words.Task) {
+	a := cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda))
+	for _, list := range [][]words.Task{a.Alarms, a.Tasks, a.Waits} {
 		for n := range list {
 			if t := &list[n]; t.Case != nil && *t.Case == id {
 				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Stop {
@@ -134,7 +134,7 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []view.Task) {
 
 // openVotesIn returns the rows of a case's questions that have not closed. A vote is no duty, so
 // the case alone would look settled.
-func openVotesIn(i *session.Session, id hotline.CaseID) (votes []view.Task) {
+func openVotesIn(i *session.Session, id hotline.CaseID) (votes []words.Task) {
 	for _, t := range i.CurrentStatus().Business {
 		isOpenVote := t.Business.Count != nil && !t.Business.Closed
 		if isOpenVote && t.Case != nil && *t.Case == id {

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var systemTemplate = web.NewTemplate[[]*systemGroup]("system")
@@ -58,7 +58,7 @@ func newSystemGroup(r *web.Request, i *session.Session, p *session.CachedStatus)
 			row := lineRow{PeerView: peers[party], ID: i.Name + "-" + string(party), Token: token}
 			row.Test = lineTestResult(r, &row.PeerView, p.LineTests[party])
 			if row.Link == desk.LinkNone {
-				_, row.WaitingSince = view.CountUnacknowledgedBy(p.Status, party)
+				_, row.WaitingSince = words.CountUnacknowledgedBy(p.Status, party)
 				if d := i.Documents.Directory(party); d != nil {
 					row.EnvelopeAddress = d.Post
 				}

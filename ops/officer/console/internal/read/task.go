@@ -8,31 +8,30 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/business"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
-// task is a view.Task with the texts and links that Now shows for it.
+// task is a words.Task with the texts and links that Now shows for it.
 type task struct {
-	view.Task
+	words.Task
 	Instrument string
 	TLP        hotline.TLP // of all that the task quotes; 0 if its statement was not read
 	Headline   string
-	Folded     string                  // says for how many similar duties the task stands; "" for a single one
-	Corrects   []string                // see DescribeCorrection; of a follow-up, what is new
-	Outcomes   []bulletPoint           // what a reply or a confirmation that waits for a signature says in codes
-	Lines      []business.BusinessLine // what a row of open business says beyond Words
-	Words      string                  // the first words of the subject
-	Retraction string                  // its words, if the task is to fill the gap that it has left
-	Link       string                  // path of the subject's case, or of the subject
-	Act, Label string                  // path and text of the button; "" if it is someone else's turn
-	Report     string                  // what the officer has to report; "" for other tasks
-	Who        string                  // says who must write the report or the answer instead, or is ""
+	Folded     string               // says for how many similar duties the task stands; "" for a single one
+	Corrects   []string             // see DescribeCorrection; of a follow-up, what is new
+	Outcomes   []bulletPoint        // what a reply or a confirmation that waits for a signature says in codes
+	Lines      []words.BusinessLine // what a row of open business says beyond Words
+	Words      string               // the first words of the subject
+	Retraction string               // its words, if the task is to fill the gap that it has left
+	Link       string               // path of the subject's case, or of the subject
+	Act, Label string               // path and text of the button; "" if it is someone else's turn
+	Report     string               // what the officer has to report; "" for other tasks
+	Who        string               // says who must write the report or the answer instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -41,7 +40,7 @@ type task struct {
 }
 
 // newTask adds a headline, a link and a button to a task.
-func newTask(r *web.Request, i *session.Session, of view.Task) task {
+func newTask(r *web.Request, i *session.Session, of words.Task) task {
 	p, subject := r.Formatter(), i.Name+"/"+of.Subject.String()
 	t := task{Task: of, Instrument: i.Name, TLP: of.TLP(), Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
 	switch {
@@ -86,7 +85,7 @@ func newTask(r *web.Request, i *session.Session, of view.Task) task {
 			t.Report = r.Translate("owe-reply", "party", p.PartyName(of.Peer))
 		}
 	}
-	if of.Action == view.Release && !of.Outdated && !t.IsHandover() {
+	if of.Action == words.Release && !of.Outdated && !t.IsHandover() {
 		t.Report = r.Translate("waits-for-you")
 	}
 	if of.Stop {
@@ -115,21 +114,21 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 		t.Act, t.Label = "/statement/"+subject, r.Translate("withdraw")
 	}
 	switch of.Action {
-	case view.Acknowledge:
+	case words.Acknowledge:
 		t.Act, t.Label = "/acknowledge/"+subject, r.Translate("acknowledge")
-	case view.AcknowledgeAll:
+	case words.AcknowledgeAll:
 		t.Act, t.Label = "/review/"+i.Name+"/"+string(of.Peer), r.Translate("review")
-	case view.Release:
+	case words.Release:
 		t.Act, t.Label = "/release/"+subject, r.Translate("release")
 		if t.IsHandover() {
 			t.Label = r.Translate("shift-take")
 		} else if t.Outdated {
 			t.Label, t.Remedy = r.Translate("withdraw"), p.TaskName(&of)+"."
 		}
-	case view.SendAgain:
+	case words.SendAgain:
 		t.Act, t.Label = "/lost/"+subject, r.Text("attention.resend")
 		t.Link = t.Act // no node can show it
-	case view.FillForm:
+	case words.FillForm:
 		if i.IsOnlyReleaser(of.Form, of.Status) {
 			t.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
 			break
@@ -231,12 +230,12 @@ func addTrouble(r *web.Request, i *session.Session, t *task) {
 // SignsAtOnce reports whether the card of a task shows all of the statement to acknowledge, so that
 // the signature needs no review.
 func (t task) SignsAtOnce() bool {
-	return t.Action == view.Acknowledge && t.Count == 1 && t.Correction == nil && t.Header != nil &&
+	return t.Action == words.Acknowledge && t.Count == 1 && t.Correction == nil && t.Header != nil &&
 		web.SaysOnlyEnded(t.Header, t.Body)
 }
 
 // IsLost reports whether the task is about a statement that the nodes have lost.
-func (t task) IsLost() bool { return t.Action == view.SendAgain }
+func (t task) IsLost() bool { return t.Action == words.SendAgain }
 
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }

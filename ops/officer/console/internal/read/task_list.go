@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -44,7 +44,7 @@ func compareTaskRows(x, y taskRow) int {
 // newNoticeRow returns the row of an item that is no task. System has the details of most.
 func newNoticeRow(r *web.Request, i *session.Session, it *worklist.Item) taskRow {
 	x := it.Notice
-	t := task{Task: view.Task{DutyView: x.Duty}, Instrument: i.Name, Link: "/system"}
+	t := task{Task: words.Task{DutyView: x.Duty}, Instrument: i.Name, Link: "/system"}
 	return taskRow{task: t, Title: it.Name(r.Formatter()), section: it.Section,
 		ID: fmt.Sprintf("notice-%s-%s-%s-%s-%d", i.Name, x.Cause, x.Reason, x.Duty.Subject, x.Duty.Precedence)}
 }

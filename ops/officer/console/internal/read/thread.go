@@ -16,12 +16,12 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // thread is a conversation laid out for the part "thread".
 type thread struct {
-	*view.Conversation
+	*words.Conversation
 	Instrument string
 	Path       string      // of the page that shows the thread
 	TLP        hotline.TLP // the label of that page, or 0 if it has none
@@ -48,9 +48,9 @@ type message struct {
 	Quote    string // first words of the statement that this one replies to
 	QuoteTLP hotline.TLP
 	Points   []bulletPoint
-	Details  []view.Row // coded facts and proofs
-	Unproven bool       // the signatures do not verify
-	Unread   string     // why the body cannot be read
+	Details  []words.Row // coded facts and proofs
+	Unproven bool        // the signatures do not verify
+	Unread   string      // why the body cannot be read
 	Marks    []deliveryTick
 	Waits    string // for a draft: says who must sign it
 	File     *downloadProgress
@@ -149,7 +149,7 @@ type markedValue struct {
 // proofList holds the proofs of an acknowledgement that the thread shows only as a read mark.
 type proofList struct {
 	Heading string
-	Rows    []view.Row
+	Rows    []words.Row
 }
 
 // bulletPoint is one line in a message: a request, its outcome, or a confirmation.
@@ -165,7 +165,7 @@ var detailLabels = []string{"nature", "category", "relation", "state", "sectors"
 	"pass-on", prose.AttendanceField, "selection"}
 
 // newThread lays out a conversation for the page at path. No message repeats the page's title.
-func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, title string) *thread {
+func newThread(r *web.Request, i *session.Session, c *words.Conversation, path, title string) *thread {
 	t := &thread{Conversation: c, Instrument: i.Name, Path: path}
 	for _, e := range c.Entries {
 		if isAcknowledgementWithoutNote(e) {
@@ -328,11 +328,11 @@ func (t *thread) Waiting() (n int) {
 
 // isAcknowledgementWithoutNote reports whether an entry is an acknowledgement without a note. Such
 // an entry is shown only as a read mark on the acknowledged message.
-func isAcknowledgementWithoutNote(e *view.Entry) bool {
+func isAcknowledgementWithoutNote(e *words.Entry) bool {
 	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && history.TextOf(e.Body) == ""
 }
 
-func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
+func newMessage(r *web.Request, i *session.Session, e *words.Entry) *message {
 	m := layOutStatement(r, i, e.Statement, e.Body)
 	h := &e.Header
 	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, deliveryTicks(r, i, e)
@@ -342,13 +342,13 @@ func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
 	m.Acknowledge = e.Unacknowledged() && i.Profile().MayAcknowledge(e.Record.Item.Ack.Seats)
 	if e.Body == nil {
 		m.Unread = r.Translate("talk-unreadable")
-		m.Details = append(m.Details, view.Row{Name: r.Translate("detail"), Value: prose.OneLine(e.Record.Unreadable)})
+		m.Details = append(m.Details, words.Row{Name: r.Translate("detail"), Value: prose.OneLine(e.Record.Unreadable)})
 	}
 	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Reason != "" && !m.Minor) {
 		m.Quote, m.QuoteTLP = r.Formatter().FirstWords(of.Body), of.Label()
 	}
 	// The browser leaves out the row "acknowledge", which shows a terminal command.
-	proofs := slices.DeleteFunc(proofRows(r, i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
+	proofs := slices.DeleteFunc(proofRows(r, i, e), func(row words.Row) bool { return row.Label == "acknowledge" })
 	m.Details, m.Unproven = append(m.Details, proofs...), !proofRowsSayVerified(r.Book, proofs)
 	for _, ack := range e.ReadBy {
 		rows := proofRows(r, i, ack)
@@ -362,14 +362,14 @@ func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
 	return m
 }
 
-func proofRows(r *web.Request, i *session.Session, e *view.Entry) []view.Row {
+func proofRows(r *web.Request, i *session.Session, e *words.Entry) []words.Row {
 	return web.NewLocalTimeFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
 }
 
 // proofRowsSayVerified reports whether the rows of proofRows say that the signatures are valid.
 // Reading the row saves verifying them a second time.
-func proofRowsSayVerified(b *codebook.Book, proofs []view.Row) bool {
-	return proofs[0] == web.NewLocalTimeFields(b).AddProof(view.Verified).Rows[0]
+func proofRowsSayVerified(b *codebook.Book, proofs []words.Row) bool {
+	return proofs[0] == web.NewLocalTimeFields(b).AddProof(words.Verified).Rows[0]
 }
 
 // layOutStatement lays out the content of a statement or draft as a message, without delivery marks
@@ -408,7 +408,7 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	if (len(h.Outcomes) > 0 || h.Confirms != 0) && !m.Ours {
 		card.Meaning = append(card.Meaning, r.Say("claims"))
 	}
-	card.Fields = slices.DeleteFunc(card.Fields, func(row view.Row) bool {
+	card.Fields = slices.DeleteFunc(card.Fields, func(row words.Row) bool {
 		if slices.Contains(detailLabels, row.Label) && (row.Label != "state" || card.Facts != nil) {
 			m.Details = append(m.Details, row)
 			return true
@@ -440,7 +440,7 @@ func (m *message) addForwarded(r *web.Request, i *session.Session, a *hotline.Ad
 		x := layOutStatement(r, i, st, body)
 		x.At, x.Heading = st.Header.Issued, r.Formatter().Headline(&st.Header, body, i.Party())
 		x.Fields = append(x.Fields, web.NewCardFields(r.Book).AddWithheld(e.Withheld()).Rows...)
-		x.Details, x.Unproven = rows[n:n+1], i.Profile().SignatureStatus(st) != view.Verified
+		x.Details, x.Unproven = rows[n:n+1], i.Profile().SignatureStatus(st) != words.Verified
 		if a.Adviser == i.Party() {
 			x.Points = append(pointsOfHeadline(r, &st.Header), x.Points...)
 		}
@@ -466,7 +466,7 @@ func (m *message) foldUndatedNotes(r *web.Request) {
 	var own []string
 	for line := range strings.SplitSeq(m.Words, "\n") {
 		if values.IsUndatedNote(line) {
-			m.Details = append(m.Details, view.Row{Name: r.Label("note"), Value: line, Quote: line})
+			m.Details = append(m.Details, words.Row{Name: r.Label("note"), Value: line, Quote: line})
 		} else {
 			own = append(own, line)
 		}
@@ -505,7 +505,7 @@ func headerBulletPoints(r *web.Request, h *hotline.Header) (list []bulletPoint) 
 }
 
 // deliveryTicks returns how far our message has come, or who of us acknowledged a received one.
-func deliveryTicks(r *web.Request, i *session.Session, e *view.Entry) (list []deliveryTick) {
+func deliveryTicks(r *web.Request, i *session.Session, e *words.Entry) (list []deliveryTick) {
 	var readers []string
 	for _, ack := range e.ReadBy {
 		readers = append(readers, i.Profile().AuthorName(ack.Statement))
@@ -549,10 +549,10 @@ func readTick(r *web.Request, officers string, at hotline.Time) deliveryTick {
 }
 
 // addDrafts appends the drafts that wait for a second signature, a correction as one.
-func (t *thread) addDrafts(r *web.Request, i *session.Session, c *view.Case) {
+func (t *thread) addDrafts(r *web.Request, i *session.Session, c *words.Case) {
 	for n := range c.Drafts {
 		d := &c.Drafts[n]
-		if !slices.ContainsFunc(c.Next, func(a view.CaseAction) bool { return a.Do == "release" && a.About == d.Statement.ID }) {
+		if !slices.ContainsFunc(c.Next, func(a words.CaseAction) bool { return a.Do == "release" && a.About == d.Statement.ID }) {
 			continue // it is released with its correction
 		}
 		m := layOutStatement(r, i, d.Whole(), d.Body)
@@ -568,7 +568,7 @@ func (t *thread) addDrafts(r *web.Request, i *session.Session, c *view.Case) {
 }
 
 // listeners returns the other parties of a case whose logs still take statements in it.
-func listeners(i *session.Session, c *view.Case) []hotline.Party {
+func listeners(i *session.Session, c *words.Case) []hotline.Party {
 	return slices.DeleteFunc(slices.Clone(c.Parties), func(p hotline.Party) bool {
 		hasLostIt := p == c.ID.Party && i.Profile().HasLostItsCase(c.ID, c.File.Opening().Time)
 		return p == i.Party() || hasLostIt || !i.Convention().May(p, hotline.ActSpeak)

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/flood"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // readPause is the least time between two requests for old statements.
@@ -141,7 +141,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 	if err != nil {
 		b.Attacks, b.Failed = p.Attacks, append(b.Failed, err)
 	}
-	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
+	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, words.PartiesToTelephone(p.Status)); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
 	if b.UnsentLists, err = flood.Unsent(ctx, i.Session); err != nil {
@@ -182,7 +182,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 			b.Failed = append(b.Failed, err)
 		}
 	}
-	hasClosed := func(t view.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
+	hasClosed := func(t words.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
 	if !i.counted.Swap(true) || slices.ContainsFunc(p.Business, hasClosed) {
 		if err := i.readBusiness(ctx, &b, p.Status); err != nil {
 			i.counted.Store(false)
@@ -253,7 +253,7 @@ func (i *Session) fetchLineTests(ctx context.Context,
 // prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their
 // titles, because the view Now sends no request to a node. It returns nil if there are none.
 func (i *Session) prefetchCaseTitleSources(ctx context.Context,
-	tasks []view.Task) (m map[hotline.ID]*DecryptedStatement) {
+	tasks []words.Task) (m map[hotline.ID]*DecryptedStatement) {
 	var alarms []Alarm
 	for _, t := range tasks {
 		alarms = append(alarms, Alarm{Task: t})

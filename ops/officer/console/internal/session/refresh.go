@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -202,7 +202,7 @@ func (i *Session) noteLineTest(id hotline.ID, h *hotline.Header) {
 
 // NoteSigning makes the next view wait for a newer status, so that it does not still ring for the
 // statement that the officer has just answered.
-func (i *Session) NoteSigning(sent ...*view.Sent) {
+func (i *Session) NoteSigning(sent ...*words.Sent) {
 	for _, x := range sent {
 		i.addNews(x.Statement.ID) // its event may come after the next view
 		i.noteLineTest(x.Statement.ID, &x.Statement.Header)

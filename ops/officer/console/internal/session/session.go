@@ -36,7 +36,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/officer/worklist"
 )
 
@@ -126,7 +126,7 @@ type CachedStatus struct {
 	At      time.Time               // when Status was current; zero before the first answer
 	Status  *desk.StatusView        // the group's status; nil before its first answer
 	Drift   hotline.Time            // how far this machine's clock is behind the group's
-	Agenda  *view.Agenda            // set whenever Status is
+	Agenda  *words.Agenda           // set whenever Status is
 	Answers []RecentAcknowledgement // the last of each officer to each party, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls    []desk.Event
@@ -140,13 +140,13 @@ type CachedStatus struct {
 // backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
 // that it cannot delay an alarm.
 type backgroundData struct {
-	Business      []view.Task
+	Business      []words.Task
 	OlderBusiness map[hotline.Party]int
-	UnsentLists   []view.UnsentList
-	Marked        []view.MarkedCase
+	UnsentLists   []words.UnsentList
+	Marked        []words.MarkedCase
 	MarkedCut     bool
 	markedSize    uint64 // of the log, in the status that gave Marked
-	Attacks       []view.Attack
+	Attacks       []words.Attack
 	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
 	UnreadCases int
 	AttacksRead bool
@@ -155,7 +155,7 @@ type backgroundData struct {
 	Subjects    map[hotline.ID]*DecryptedStatement // by alarm, the statement that gives its case a title
 	Asked       map[string]*history.Draft          // the drafts of inquiries, by the key of their hit
 	Numbers     map[hotline.Party][]string         // of the parties to telephone
-	Notebooks   []view.Notebook                    // each with its newest text at most
+	Notebooks   []words.Notebook                   // each with its newest text at most
 	LineTests   map[hotline.Party]LineTest
 	Ladder      *hotline.Ladder
 	Findings    []ready.Finding
@@ -168,7 +168,7 @@ func (p *CachedStatus) AttacksMayLag() bool {
 	if p.AttacksRead && p.attacksSize >= p.Status.Size {
 		return false
 	}
-	a := view.AttentionFromStatus(p.Status)
+	a := words.AttentionFromStatus(p.Status)
 	return len(a.Live) > 0 || slices.ContainsFunc(a.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
 }
 
@@ -181,7 +181,7 @@ func (p *CachedStatus) NoteAttacksRead() {
 // OpenItems returns the list of all that is open at a time of this machine's clock. It sends no
 // request. The caller checks that there is a Status.
 func (p *CachedStatus) OpenItems(now time.Time) *worklist.List {
-	o := &view.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
+	o := &words.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
 		UnreadCases: p.UnreadCases, Business: p.Business, OlderBusiness: p.OlderBusiness, Unsent: p.UnsentLists}
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
@@ -296,7 +296,7 @@ func isAbout(page *desk.Event, row *desk.DutyRow) bool {
 
 // PagedAt returns when this officer was last paged about a task, or 0 if the console has not heard
 // of such a page. The task of a draft also stands for the duty that its release would end.
-func (p *CachedStatus) PagedAt(t *view.Task) hotline.Time {
+func (p *CachedStatus) PagedAt(t *words.Task) hotline.Time {
 	for _, e := range slices.Backward(p.Calls) {
 		isOwn := isAbout(&e, &desk.DutyRow{Duty: t.DutyView, Count: t.Count}) && e.Peer == t.Peer
 		h := t.Header
@@ -310,7 +310,7 @@ func (p *CachedStatus) PagedAt(t *view.Task) hotline.Time {
 
 // IsOver reports whether the group has proved that nothing is open about which it sent a page.
 func (p *CachedStatus) IsOver(page *desk.Event) bool {
-	a := view.AttentionFromStatus(p.Status)
+	a := words.AttentionFromStatus(p.Status)
 	isOpen := slices.ContainsFunc(a.Items, func(it desk.Item) bool { return isAbout(page, &it.DutyRow) })
 	return !isOpen && a.More == 0 && p.Status.Size > page.Index && p.Status.Clock >= page.Time
 }
@@ -357,7 +357,7 @@ func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStandi
 	}
 	p, index := i.CurrentStatus(), i.Cases.File(*in)
 	// The index knows first of a retraction, but has no bodies.
-	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(view.Agenda)).Files[*in]}
+	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(words.Agenda)).Files[*in]}
 	for _, a := range p.Attacks {
 		others = append(others, a.File)
 	}
@@ -402,7 +402,7 @@ func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
 		list = slices.Insert(list, 0, ready.NoLeader.Finding("the group has no leader"))
 	}
 	if p.Agenda != nil && len(p.Agenda.Lost) > 0 {
-		list = view.WorstFirst(append(list, view.LostFinding(p.Agenda.Lost)))
+		list = words.WorstFirst(append(list, words.LostFinding(p.Agenda.Lost)))
 	}
 	return list
 }

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // textTables names the table of the codebook from which each of these functions takes its texts.
@@ -33,7 +33,7 @@ var textTables = map[string]string{
 // templateFuncs returns the functions of the templates, in the language of a codebook. They only
 // put values into words: what a page shows is decided by the Go code that fills its data.
 func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
-	format := &view.Formatter{Book: b}
+	format := &words.Formatter{Book: b}
 	funcs := template.FuncMap{
 		// The names of codes.
 		"word":       func(group, code string) string { return b.Word(codebook.Group(group), code) },
@@ -47,7 +47,7 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"seat":       func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) },
 		"caseMarks":  format.Marks,
 		"line":       func(state desk.LinkState) string { return prose.Line(b, state) },
-		"lines":      func(g view.LineGroup) prose.LineGroup { return prose.Lines(b, g.Link, len(g.Parties)) },
+		"lines":      func(g words.LineGroup) prose.LineGroup { return prose.Lines(b, g.Link, len(g.Parties)) },
 		"class":      func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
 
 		// Texts.

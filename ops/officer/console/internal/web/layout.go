@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // layout is the data of layout.html, the frame around every page.
@@ -83,7 +83,7 @@ func (f *layout) addNavigation(r *Request, cases, hits uint64) {
 		f.Sections = append(f.Sections, s)
 	}
 	add(section{Name: "now", Path: "/", Label: r.Translate("nav-now"), Count: f.Waiting,
-		Urgent: f.Ring == view.RingFlash}, "", "board")
+		Urgent: f.Ring == words.RingFlash}, "", "board")
 	add(section{Name: "cases", Path: "/cases", Label: r.Translate("cases"), Count: cases}, "cases", "case")
 	add(section{Name: "states", Path: "/states", Label: r.Translate("nav-states")}, "states", "state")
 	if f.mayTriage {
@@ -122,7 +122,7 @@ func (r *Request) newLayout(v *Response) *layout {
 		Locked: r.Site.Lock.IsLocked(),
 		Now:    r.Site.GroupTime(), Forgotten: r.Forgotten}
 	if drift := time.Duration(r.Site.drift()) * time.Millisecond; drift != 0 {
-		f.Drift = view.FormatDuration(drift.Abs())
+		f.Drift = words.FormatDuration(drift.Abs())
 	}
 	for _, l := range codebook.Languages {
 		f.Languages = append(f.Languages, languageOption{l, LanguageNames[l]})
@@ -186,7 +186,7 @@ func (f *layout) AnnouncedAlarm() *session.Alarm {
 
 // AlarmCSSClass returns the colour of the notice about the most urgent alarm.
 func (f *layout) AlarmCSSClass() string {
-	return map[view.Ring]string{view.RingFlash: "bad", view.RingSlow: "warn"}[f.Urgent.AlarmSound()]
+	return map[words.Ring]string{words.RingFlash: "bad", words.RingSlow: "warn"}[f.Urgent.AlarmSound()]
 }
 
 // PullsToNow reports whether the most urgent alarm is urgent enough for ring.js to open Now.

@@ -4,7 +4,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // MobileStatus is the state of a convention's mobile desk.
@@ -14,7 +14,7 @@ type MobileStatus struct {
 	Officer    string
 	Token      string         // see Passphrase
 	Failure    *fault.Failure // explains Fault
-	format     *view.Formatter
+	format     *words.Formatter
 }
 
 // MobileStatuses returns one for each convention that has a mobile desk.

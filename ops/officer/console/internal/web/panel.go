@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Words is the data of the part "words": what an author has written.
@@ -42,7 +42,7 @@ type Wording struct {
 func (w Wording) Quoted() Words { return Words{w.Words, w.Language} }
 
 // NewWording returns the sentences of a body.
-func NewWording(format *view.Formatter, body hotline.Body) Wording {
+func NewWording(format *words.Formatter, body hotline.Body) Wording {
 	w := Wording{Title: history.TitleOf(body), Words: strings.TrimSpace(history.TextOf(body)), Language: history.LanguageOf(body)}
 	w.Notes = prose.ControlServer(format.Book, history.IncidentFactsOf(body), history.TrafficOf(body))
 	if f := history.FactsOf(body); f != nil {
@@ -58,19 +58,19 @@ type StatementPanel struct {
 	Header  *hotline.Header
 	ID      hotline.ID // the statement's id; zero until it is signed
 	Facts   *hotline.Facts
-	Fields  []view.Row
+	Fields  []words.Row
 	Meaning []string // remarks on what the statement does not imply
 
 	Retracted bool
 }
 
 // NewLocalTimeFields returns an empty list of rows whose times show this machine's local time too.
-func NewLocalTimeFields(b *codebook.Book) *view.Fields {
-	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
+func NewLocalTimeFields(b *codebook.Book) *words.Fields {
+	return (&words.Formatter{Book: b, Zone: time.Local}).Fields()
 }
 
 // NewStatementPanel lays out a statement and its fields.
-func NewStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *StatementPanel {
+func NewStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *words.Fields) *StatementPanel {
 	l := &StatementPanel{Header: h, ID: id, Facts: history.FactsOf(body), Wording: NewWording(b.Formatter, body)}
 	for _, row := range b.Rows {
 		if row.Name == "" {
@@ -91,7 +91,7 @@ var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case",
 	"assessed", "language"}
 
 // repeatsWords reports whether a row only repeats what the template "words" shows.
-func repeatsWords(row view.Row, words string) bool {
+func repeatsWords(row words.Row, words string) bool {
 	return row.Label == "translation" ||
 		slices.Contains(wordsLabels, row.Label) && strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == words
 }
@@ -114,7 +114,7 @@ func (r *Request) RepliedToExcerpt(i *session.Session, h *hotline.Header) *Quota
 }
 
 // NewCardFields is NewLocalTimeFields for a statement that is read, and not signed.
-func NewCardFields(b *codebook.Book) *view.Fields {
+func NewCardFields(b *codebook.Book) *words.Fields {
 	fields := NewLocalTimeFields(b)
 	fields.Brief = true
 	return fields

@@ -34,7 +34,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // Response is what a view returns: a page ([Template.Show]), a redirect or a download.
@@ -80,7 +80,7 @@ func (g unreachableGroup) NeedsToken() bool {
 }
 
 // Formatter returns a formatter for the reader's language.
-func (r *Request) Formatter() *view.Formatter { return &view.Formatter{Book: r.Book, Compact: true} }
+func (r *Request) Formatter() *words.Formatter { return &words.Formatter{Book: r.Book, Compact: true} }
 
 // KindName names a kind of statement in the officer's words.
 func (r *Request) KindName(k hotline.Kind) string { return r.Formatter().KindName(k) }

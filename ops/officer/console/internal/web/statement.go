@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // StatementLayout is a statement laid out for forms and confirmation pages. The template "reading"
@@ -17,10 +17,10 @@ type StatementLayout struct {
 	Wording
 	Header   *hotline.Header
 	Headline string
-	Traffic  view.TrafficTable
-	Rows     []view.Row // the rest of the content
-	Protocol []view.Row // ids, signers, times of issue, and facts that say nothing
-	Meaning  []string   // what the statement does not imply
+	Traffic  words.TrafficTable
+	Rows     []words.Row // the rest of the content
+	Protocol []words.Row // ids, signers, times of issue, and facts that say nothing
+	Meaning  []string    // what the statement does not imply
 
 	RowsAreBeside bool // a form shows Traffic already, so its preview only points there
 }
@@ -30,12 +30,12 @@ func (x *StatementLayout) Urgency() hotline.Urgency { return UrgencyOf(x.Header)
 
 // NewStatementLayout lays out a statement as an officer of the party reader will see it. No row is
 // lost: each is either kept or already shown by another field of the result.
-func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
+func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []words.Row,
 	reader hotline.Party) *StatementLayout {
-	format := &view.Formatter{Book: b}
+	format := &words.Formatter{Book: b}
 	x := &StatementLayout{Header: h, Headline: format.Headline(h, body, reader), Wording: NewWording(format, body)}
 	// A statement that is split by victim has rows for each part, and body is only the first part.
-	split := len(slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return row.Label != "from" })) > 1
+	split := len(slices.DeleteFunc(slices.Clone(rows), func(row words.Row) bool { return row.Label != "from" })) > 1
 	if split {
 		x.Words = ""
 	} else {
@@ -66,18 +66,18 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 
 // ContentCard is the content of one or more equal statements, in a review of several.
 type ContentCard struct {
-	view.ContentText
+	words.ContentText
 	Urgency  hotline.Urgency
 	Headline string
-	Said     []view.Row // the title, the author's words and their translation
-	Rows     []view.Row // the rest of the content
-	Protocol []view.Row
+	Said     []words.Row // the title, the author's words and their translation
+	Rows     []words.Row // the rest of the content
+	Protocol []words.Row
 	Lists    []*ContentCard // of a sample: its list of all sources, and the retraction of the one before
 
 	// These are set by AddStanding.
 	session.StatementStanding
 	Corrects, Notes []string
-	Traffic         view.TrafficTable
+	Traffic         words.TrafficTable
 }
 
 // AddStanding adds what has been taken back of a statement in a case, and strikes those values in
@@ -90,7 +90,7 @@ func (x *ContentCard) AddStanding(r *Request, i *session.Session, in hotline.Cas
 		return
 	}
 	x.Notes = NewWording(r.Formatter(), o.Body).Notes
-	n := slices.IndexFunc(x.Rows, func(row view.Row) bool { return row.Label == "observations" })
+	n := slices.IndexFunc(x.Rows, func(row words.Row) bool { return row.Label == "observations" })
 	if n >= 0 {
 		x.Traffic = StrikeWrong(r.NewTrafficTable(r.Book, o.Body), x.Wrong)
 		x.Protocol = append(x.Protocol, x.Rows[n])
@@ -99,8 +99,8 @@ func (x *ContentCard) AddStanding(r *Request, i *session.Session, in hotline.Cas
 }
 
 // NewContentCard lays out a content for an officer of the party reader.
-func (r *Request) NewContentCard(c view.ContentText, reader hotline.Party) *ContentCard {
-	format := &view.Formatter{Book: r.Book}
+func (r *Request) NewContentCard(c words.ContentText, reader hotline.Party) *ContentCard {
+	format := &words.Formatter{Book: r.Book}
 	x := &ContentCard{ContentText: c, Urgency: UrgencyOf(c.Header), Headline: format.Headline(c.Header, nil, reader)}
 	for _, row := range c.Fields {
 		switch {

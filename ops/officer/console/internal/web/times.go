@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // piece is either a time or the words between times. Templates keep a time on one line, and left to
@@ -57,7 +57,7 @@ type countdown struct {
 	Span  string // the time that is left, or that has passed since the deadline
 }
 
-func newCountdown(format *view.Formatter, deadline, now hotline.Time) countdown {
+func newCountdown(format *words.Formatter, deadline, now hotline.Time) countdown {
 	left := time.Duration(deadline-now) * time.Millisecond
 	return countdown{Until: int64(deadline), Late: left < 0, Span: format.Remaining(left)}
 }

@@ -8,19 +8,19 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // NewTrafficTable lays out all observations of a body. It folds the sample of a flood.
-func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) view.TrafficTable {
+func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) words.TrafficTable {
 	traffic := history.TrafficOf(body)
-	t := view.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
+	t := words.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
 	t.Summary = history.FloodSummary(b, body)
 	return t
 }
 
 // StrikeWrong marks the rows with an end that a correction has taken back.
-func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
+func StrikeWrong(t words.TrafficTable, wrong []string) words.TrafficTable {
 	isWrong := func(end string) bool { return slices.Contains(wrong, ipaddr.WithoutPort(end)) }
 	for n, row := range t.Rows {
 		t.Rows[n].WrongSource = isWrong(row.Source)
@@ -30,8 +30,8 @@ func StrikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
 }
 
 // hasIPv6 reports whether a table has an IPv6 address, which is too long for a column.
-func hasIPv6(t view.TrafficTable) bool {
-	return slices.ContainsFunc(t.Rows, func(row view.TrafficCells) bool {
+func hasIPv6(t words.TrafficTable) bool {
+	return slices.ContainsFunc(t.Rows, func(row words.TrafficCells) bool {
 		return strings.Count(row.Source, ":") > 1 || strings.Count(row.Target, ":") > 1
 	})
 }

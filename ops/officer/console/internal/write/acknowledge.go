@@ -3,7 +3,7 @@ package write
 import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var acknowledgementTemplate = web.NewTemplate[*acknowledgementPage]("acknowledge")
@@ -18,7 +18,7 @@ type acknowledgementPage struct {
 	Corrects []string
 	Cautions cautions
 	InCase   *web.Quotation
-	Signed   []view.Row // the acknowledgement itself
+	Signed   []words.Row // the acknowledgement itself
 }
 
 // acknowledgement is the act of acknowledging one statement whose body can be read.

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // bulkAcknowledgement is the act of acknowledging many statements together.
@@ -58,7 +58,7 @@ var reviewTemplate = web.NewTemplate[*reviewPage]("review")
 
 // reviewPage shows the statements that the officer acknowledges together.
 type reviewPage struct {
-	*view.ReviewText
+	*words.ReviewText
 	signingPage
 	Cautions    cautions
 	Corrections []correctionCard

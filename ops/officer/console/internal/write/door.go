@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/needs"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var doorTemplate = web.NewTemplate[*doorPage]("door")
@@ -31,7 +31,7 @@ type doorPage struct {
 	Desks   []web.Tab  // the conventions under which the officer can report
 	Open    []openForm // the forms of the three acts that the officer has left
 	Hit     *web.HitRow
-	Traffic view.TrafficTable // of the hit
+	Traffic words.TrafficTable // of the hit
 	Paste   *field
 	Kept    map[string]string // the answers that have no control of their own
 	Ends    *endsPart
@@ -106,7 +106,7 @@ func doorView(r *request) (*web.Response, error) {
 	d := &doorPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionTabs(u),
 		Ends: r.newEndsPart(i, a), Kept: map[string]string{}}
 	if a.Hit != nil {
-		d.Hit, d.Traffic = r.NewHitRow(a.Hit), view.NewTrafficTable(a.Hit.Traffic(), maxFormRows, r.Now())
+		d.Hit, d.Traffic = r.NewHitRow(a.Hit), words.NewTrafficTable(a.Hit.Traffic(), maxFormRows, r.Now())
 		adopted := i.Log().AdoptedHits(r.Context(), []hotline.Hit{*a.Hit})
 		d.Hit.Adopted = r.NewAdoptionLink(i, adopted[a.Hit.Key])
 	} else {
@@ -153,7 +153,7 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 // addNotices tells who has announced the traffic. The page has no label, so each names its own.
 func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack) {
 	d.Notices.Instrument = i.Name
-	for _, remark := range view.NoticeRemarks(r.Formatter(), &a.Announced, hotline.TLPRed) {
+	for _, remark := range words.NoticeRemarks(r.Formatter(), &a.Announced, hotline.TLPRed) {
 		c := officer.Caution{Code: "announced", Text: r.ShortenTimes(remark.Text)}
 		if !remark.Notice.IsZero() {
 			c.Notice = remark.Notice.String()

@@ -23,7 +23,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // field is a question with its texts in the reader's language and the present answer. The template
@@ -114,7 +114,7 @@ func (r *request) newField(i *session.Session, q *guide.Question, answer []strin
 		answer = slices.Concat(answer, make([]string, len(q.Asks)))
 		for n, text := range q.Asks {
 			x.Decisions = append(x.Decisions, asked{Name: "answer-" + strconv.Itoa(n),
-				Text:    view.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
+				Text:    words.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
 				Options: r.translatedChoices(i, q, answer[n:n+1]), Open: answer[n] == ""})
 		}
 	case q.Choices != nil:
@@ -209,7 +209,7 @@ func (r *request) translatedChoices(i *session.Session, q *guide.Question, answe
 		case c.Words != "":
 			o.Text = c.Answer + ": " + r.Isolate(c.Words)
 		case q.Name == schema.Always:
-			o.Text = codebook.Sentence(view.TranslateDecisionText(r.Book, &i.Convention().Convention, c.Answer))
+			o.Text = codebook.Sentence(words.TranslateDecisionText(r.Book, &i.Convention().Convention, c.Answer))
 		case parties:
 			o.Text = r.Formatter().PartyName(hotline.Party(c.Answer))
 		}

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var (
@@ -106,7 +106,7 @@ func (d *floodReviewPage) addResults(r *request, s *confirmation, p *plannedFloo
 	var waitsFor *hotline.Officer
 	for n, l := range p.Lines {
 		cell := r.whereIs(s.in, l)
-		for _, sent := range []*view.Sent{l.Sent, l.ListSent} {
+		for _, sent := range []*words.Sent{l.Sent, l.ListSent} {
 			if sent != nil {
 				waitsFor = cmp.Or(waitsFor, sent.WaitsFor)
 			}
@@ -186,7 +186,7 @@ type floodStatePage struct {
 	Back, ListPath string
 	Letter         *web.StatementLayout // nil if only its list is to be signed
 	Label          hotline.TLP
-	Traffic        view.TrafficTable // the beginning of that list
+	Traffic        words.TrafficTable // the beginning of that list
 }
 
 // floodStateView shows the request of a line in a review, or sends its list.
@@ -205,7 +205,7 @@ func floodStateView(r *request) (*web.Response, error) {
 		return download(web.AttachmentName(h, r.Now(), p.Review.Label, "hotline-sources-"+string(l.Party)+".csv"), l.List()), nil
 	}
 	d := &floodStatePage{Party: l.Party, Back: s.path(), Label: p.Review.Label,
-		Traffic: view.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
+		Traffic: words.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
 	if l.Request != nil {
 		d.Letter = r.newFloodLetter(s.in, l, l.Body)
 		d.Letter.Traffic.Summary = "" // the officer has opened this page to see the rows
@@ -293,11 +293,11 @@ func (p *plannedFlood) sign(r *request, s *confirmation, _ officer.Consent) erro
 	if err := send(ctx, s.in.Session, officer.Consent{Shown: p.Review}); err != nil {
 		return err
 	}
-	var sent []*view.Sent
+	var sent []*words.Sent
 	for _, l := range p.Lines {
 		sent = append(sent, l.Sent, l.ListSent)
 	}
-	s.in.NoteSigning(slices.DeleteFunc(sent, func(x *view.Sent) bool { return x == nil })...)
+	s.in.NoteSigning(slices.DeleteFunc(sent, func(x *words.Sent) bool { return x == nil })...)
 	if p.Err() == nil {
 		r.signing.floods.drop(p.log)
 	}

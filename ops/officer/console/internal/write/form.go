@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var formTemplate = web.NewTemplate[*formPage]("form")
@@ -243,7 +243,7 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers form.Answe
 	}
 	rows := u.AddRows(web.NewLocalTimeFields(r.Site.Book(d.Preview.Language)), i.Documents).Rows
 	if d.Paste != nil && !d.Paste.showsRows() {
-		d.Traffic = view.NewTrafficTable(history.TrafficOf(u.Body), hotline.MaxTrafficRows, r.Now())
+		d.Traffic = words.NewTrafficTable(history.TrafficOf(u.Body), hotline.MaxTrafficRows, r.Now())
 	}
 	return r.renderPreview(&d.commonFormData, &u.Whole().Header, u.Body, rows)
 }

@@ -16,14 +16,14 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // commonFormData is what every form shows besides its questions.
 type commonFormData struct {
 	Unsent  *unsent.UnsentForm
 	Saved   savedForm
-	Traffic view.TrafficTable // the rows that the form shows beside its questions, if any
+	Traffic words.TrafficTable // the rows that the form shows beside its questions, if any
 	Preview preview
 	Failure *fault.Failure // why the last attempt failed; nil if the error is shown at a field
 }
@@ -253,7 +253,7 @@ func (p preview) Languages() (list []web.Option) {
 
 // renderPreview renders a statement in the language of the preview. It does not repeat the rows
 // that the form shows.
-func (r *request) renderPreview(d *commonFormData, h *hotline.Header, body hotline.Body, rows []view.Row) (err error) {
+func (r *request) renderPreview(d *commonFormData, h *hotline.Header, body hotline.Body, rows []words.Row) (err error) {
 	p, reader := &d.Preview, h.From
 	if len(h.To) > 0 {
 		reader, p.Heading = h.To[0], r.TranslateFormText("will-read", "parties", r.Formatter().PartyNames(h.To))

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var subjectsTemplate = web.NewTemplate[*subjects]("subjects")
@@ -68,7 +68,7 @@ func subjectPickerView(r *request, i *session.Session, f *form.Form) (*web.Respo
 }
 
 // bodyExcerpt returns the beginning of a body, or the hit of a detection without words.
-func bodyExcerpt(p *view.Formatter, body hotline.Body) string {
+func bodyExcerpt(p *words.Formatter, body hotline.Body) string {
 	if d, ok := body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
 		return p.HitLine(d.Hit)
 	}

@@ -25,7 +25,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // This file shows what was understood of pasted observations, and takes the officer's corrections.
@@ -312,7 +312,7 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 	// No time is today's for a clock at 0, so each keeps its date, which may be the guess.
 	start := row.TrafficRow
 	start.Last = 0 // the author sees the end of every period, the table only that of a long one
-	cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{start}}, 1, 0).Rows[0]
+	cells := words.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{start}}, 1, 0).Rows[0]
 	if has(values.NoTime) {
 		cells.Seen = r.TranslateFormText("row-undated")
 	} else if row.Last != 0 {

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // resend is the act of sending again a statement that the nodes have lost.
@@ -33,7 +33,7 @@ func wordsOfLost(i *session.Session, id string) string {
 	if agenda == nil {
 		return ""
 	}
-	isIt := func(t view.Task) bool { return t.Action == view.SendAgain && t.Subject.String() == id }
+	isIt := func(t words.Task) bool { return t.Action == words.SendAgain && t.Subject.String() == id }
 	if n := slices.IndexFunc(agenda.Alarms, isIt); n >= 0 {
 		return history.TextOf(agenda.Alarms[n].Body)
 	}
@@ -56,7 +56,7 @@ func (a *resend) show(r *request, c *confirmation, frame signingPage) *web.Respo
 	if err != nil {
 		return web.ErrorView(r.Request, err, "")
 	}
-	fieldsOf := func(u *officer.Unsigned) *view.Fields {
+	fieldsOf := func(u *officer.Unsigned) *words.Fields {
 		return u.AddRows(web.NewLocalTimeFields(r.Book), c.in.Documents)
 	}
 

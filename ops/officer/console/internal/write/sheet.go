@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var confirmationTemplate = web.NewTemplate[*confirmationPage]("sheet")
@@ -67,7 +67,7 @@ func (r *request) newRetractedStatement(i *session.Session, id hotline.ID) *retr
 }
 
 // newConfirmationPage lays out a single statement or draft for signing. fields has its rows.
-func (r *request) newConfirmationPage(i *session.Session, h *hotline.Header, body hotline.Body, fields *view.Fields,
+func (r *request) newConfirmationPage(i *session.Session, h *hotline.Header, body hotline.Body, fields *words.Fields,
 	review *officer.SigningReview, frame signingPage) *confirmationPage {
 	l := r.NewStatementLayout(r.Book, h, body, fields.AddDisclaimers(h, body, nil).Rows, i.Party())
 	d := &confirmationPage{

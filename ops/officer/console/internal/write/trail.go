@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 // preparePassing prepares what the button "Pass it on" sends to a party. where names that party,
@@ -26,7 +26,7 @@ func (r *request) preparePassing(i *session.Session, where form.Answers) ([]*new
 	if err != nil {
 		return nil, err
 	}
-	n := slices.IndexFunc(c.Next, func(a view.CaseAction) bool {
+	n := slices.IndexFunc(c.Next, func(a words.CaseAction) bool {
 		return a.Step != nil && a.Step.Do.Passes() && a.About == about.ID && string(a.Step.Addressee()) == where.Text(schema.To)
 	})
 	if n < 0 {

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var (
@@ -203,7 +203,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.UnsentForm, submit
 	v.Refused = submitted
 	d.showFailureAtField(failure, submitted)
 	if !d.Paste.showsRows() {
-		d.Traffic = view.NewTrafficTable(w.Traffic, hotline.MaxTrafficRows, r.Now())
+		d.Traffic = words.NewTrafficTable(w.Traffic, hotline.MaxTrafficRows, r.Now())
 	}
 	if signErr != nil {
 		d.Failure = fault.Explain(signErr)

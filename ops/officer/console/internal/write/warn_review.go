@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/words"
 )
 
 var warningReviewTemplate = web.NewTemplate[*warningReviewPage]("warn-review")
@@ -42,9 +42,9 @@ type warningReviewPage struct {
 	signingPage
 	Alerts      []addressedAlert
 	Meaning     []string        // what the alerts do not imply, once for all
-	Decisions   []view.Row      // the convention's questions with their answers
+	Decisions   []words.Row     // the convention's questions with their answers
 	Records     []warningRecord // the detection and the assessments
-	Neutral     []view.Row      // the facts of Records that say nothing
+	Neutral     []words.Row     // the facts of Records that say nothing
 	Follows     *signingEffects
 	Claims      []string // sentences that say which party lists each target as its own
 	Cautions    cautions
@@ -58,7 +58,7 @@ type warningRecord struct {
 }
 
 // Facts returns the coded facts of the alerts and assessments.
-func (d *warningReviewPage) Facts() (rows []view.Row) {
+func (d *warningReviewPage) Facts() (rows []words.Row) {
 	for _, a := range d.Alerts {
 		rows = append(rows, a.Rows...)
 	}
@@ -131,11 +131,11 @@ func (r *request) newWarningReview(i *session.Session, w *plannedWarning, review
 		}
 		if c := &i.Convention().Convention; d.Decisions == nil && len(h.Answers) == len(c.Questions) {
 			for k, yes := range h.Answers {
-				d.Decisions = append(d.Decisions, view.Row{Name: view.TranslateDecisionText(r.Book, c, c.Questions[k]),
+				d.Decisions = append(d.Decisions, words.Row{Name: words.TranslateDecisionText(r.Book, c, c.Questions[k]),
 					Value: r.Text(map[bool]codebook.Key{true: "say.yes", false: "say.no"}[yes])})
 			}
 		}
-		text.Rows = slices.DeleteFunc(text.Rows, func(row view.Row) bool {
+		text.Rows = slices.DeleteFunc(text.Rows, func(row words.Row) bool {
 			if row.Neutral && !slices.Contains(d.Neutral, row) {
 				d.Neutral = append(d.Neutral, row)
 			}

@@ -1,0 +1,64 @@
+package words
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// AttackCard is one attack about which we have asked several states at once, each in a case of its
+// own. Screens show it as one situation.
+type AttackCard struct {
+	Rows       []Attack // one for each state, the gravest first and the ended ones last
+	Incomplete bool     // we may have asked more states, whose cases were not read
+}
+
+// FoldCards returns the rows of a list, but only the first of each card. That one gets the
+// strictest label and the highest precedence of its card.
+func FoldCards(rows []Attack) (folded []Attack) {
+	seen := map[*AttackCard]bool{}
+	for _, a := range rows {
+		if seen[a.Card] {
+			continue
+		}
+		if a.Card != nil {
+			seen[a.Card] = true
+			for _, x := range a.Card.Rows {
+				a.TLP = hotline.StrictestTLP(a.TLP, x.TLP)
+				a.Precedence = min(a.Precedence, x.Precedence)
+			}
+		}
+		folded = append(folded, a)
+	}
+	return folded
+}
+
+// Holds reports whether a task is only the wait, within its term, for a state of the card to
+// acknowledge. The line of that state shows the wait. c may be nil.
+func (c *AttackCard) Holds(t *Task) bool {
+	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.ToCarry {
+		return false
+	}
+	var held uint64
+	for n := range c.Rows {
+		for _, d := range c.Rows[n].awaitedAcknowledgements() {
+			isAlike := d.Class == t.Class && d.Peer == t.Peer && d.Precedence == t.Precedence && d.Status == t.Status
+			if isAlike && (t.Count > 1 || d.Subject == t.Subject) {
+				held++
+			}
+		}
+	}
+	return held >= max(1, t.Count)
+}
+
+func (a *Attack) awaitedAcknowledgements() []desk.DutyView {
+	return slices.DeleteFunc(slices.Clone(a.Owed), func(d desk.DutyView) bool {
+		x := a.File.Find(d.Subject)
+		return d.Class != hotline.DutyDeliver && d.Class != hotline.DutyAwait || x == nil || !x.Kind.Rules().OpensAck
+	})
+}
+
+func sortedParties(list []hotline.Party) []hotline.Party {
+	return slices.Compact(slices.Sorted(slices.Values(list)))
+}
