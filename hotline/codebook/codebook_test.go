@@ -101,7 +101,7 @@ func coded(t *testing.T) map[Key]string {
 // situationCodes returns the codes from which package situation makes keys, by their prefix.
 func situationCodes(t *testing.T) map[string][]string {
 	t.Helper()
-	const dir = "../../ops/officer/situation/"
+	const dir = "../../ops/officer/board/"
 	codes := map[string][]string{
 		"role": constants(t, dir+"line.go", "Role"),
 		"turn": constants(t, dir+"line.go", "Turn"),

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/fault"
@@ -20,7 +21,6 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // maxAgendaReads limits the statements that one call of Agenda fetches, so that a flood does not
@@ -53,7 +53,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 			t.Action, t.Form = words.FillForm, hotline.KindAlert
 			t.Command = "hotline send alert " + t.Subject.Short() + " --to " + prose.OneLine(string(t.Peer))
 			a.Tasks = append(a.Tasks, t)
-		case worklist.IsNotice(&it):
+		case board.IsNotice(&it):
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && it.Duty.Urgency().IsUrgent()
 		case kind != 0 && s.MaySign(form.Of(kind)):
@@ -110,7 +110,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 		s.RepeatSuspensions(ctx)
 	}
 	slices.SortStableFunc(a.Tasks, func(x, y words.Task) int { return x.Rank - y.Rank })
-	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), worklist.NeedsColleague)
+	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), board.NeedsColleague)
 	a.Stale = desk.StaleAnswer(ctx) != nil
 	return a
 }

@@ -7,14 +7,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Limits on what the report of a period fetches.
@@ -49,7 +48,7 @@ func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) 
 	}
 	r.Open = words.Overview{Agenda: *s.Agenda(ctx, status, nil)}
 	for _, a := range c.AttackRows {
-		for _, row := range listedRows(worklist.RowsOf(&a)) {
+		for _, row := range listedRows(board.RowsOf(&a)) {
 			row.Card = a.Card
 			r.Open.Attacks = append(r.Open.Attacks, row)
 		}
@@ -434,19 +433,19 @@ func (s *Reader) finishReport(ctx context.Context, r *words.Report, status *desk
 // addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as
 // strict as that of each item.
 func (s *Reader) addTasksAndLabels(ctx context.Context, r *words.Report) error {
-	list, situations := situation.OfReport(r)
+	list, situations := board.OfReport(r)
 	for _, s := range situations.Situations {
 		r.TLP = hotline.StrictestTLP(r.TLP, s.Label)
 	}
 	for _, it := range slices.Concat(list.Items, list.InRows) {
 		r.TLP = hotline.StrictestTLP(r.TLP, it.TLP)
-		if it.Task == nil || worklist.Rests(it) {
+		if it.Task == nil || board.Rests(it) {
 			continue
 		}
 		if err := s.tightenByTask(ctx, r, it.Task); err != nil {
 			return err
 		}
-		if it.Section == worklist.WaitingSection && it.Task.Item.Step != desk.StepTelephone {
+		if it.Section == board.WaitingSection && it.Task.Item.Step != desk.StepTelephone {
 			r.Theirs = append(r.Theirs, *it.Task)
 		} else {
 			r.Ours = append(r.Ours, *it.Task)

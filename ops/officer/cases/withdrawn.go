@@ -16,11 +16,11 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -127,7 +127,7 @@ func (w *writer) retractions(rows []words.Attack) (parts []WithdrawnPart) {
 		}
 		party := w.PartyName(x.From)
 		p := WithdrawnPart{Text: w.Text("console.shift-retracted", "party", party, "kind", w.KindName(of.Kind)), At: x.Time,
-			Words: situation.Shorten(prose.OneLine(history.TextOf(x.Body))), Label: hotline.StrictestTLP(knownOrRed(x.TLP), knownOrRed(of.TLP))}
+			Words: board.Shorten(prose.OneLine(history.TextOf(x.Body))), Label: hotline.StrictestTLP(knownOrRed(x.TLP), knownOrRed(of.TLP))}
 		for _, a := range rows {
 			if by, saidStopped := a.First.RetractedAnswer(); by == x && saidStopped {
 				p.Text = w.Text("console.attack-stop-retracted", "party", party)

@@ -15,9 +15,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/group"
-	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -295,7 +295,7 @@ func (m *meeting) checkPages() {
 	m.openDesks() // the old ones have locked themselves
 	text, err := os.ReadFile(m.pages)
 	m.must(err)
-	lists := map[string][]worklist.Item{}
+	lists := map[string][]board.Item{}
 	for name, b := range m.desks {
 		status := b.refreshed().session().CurrentStatus()
 		l := status.OpenItems(m.network.Now())
@@ -308,7 +308,7 @@ func (m *meeting) checkPages() {
 			Targets                            []string
 		}
 		m.must(d.Decode(&p))
-		isCause := func(it worklist.Item) bool {
+		isCause := func(it board.Item) bool {
 			switch {
 			case it.Case != nil && p.Case != "" && strings.HasPrefix(it.Case.Key(), p.Case):
 				return true

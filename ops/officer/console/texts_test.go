@@ -16,7 +16,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
 	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
 		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../words/*.go",
-		"../terminal/*.go", "../situation/*.go", "../report/*.go", "../*.go", "../worklist/*.go",
+		"../terminal/*.go", "../board/*.go", "../report/*.go", "../*.go", "../board/*.go",
 		"../prose/*.go", "../words/*.go", "../cases/*.go",
 		"../../../cmd/hotline/internal/watch/*.go", "../../../cmd/hotline/internal/viewing/*.go"} {
 		files, err := filepath.Glob(pattern)

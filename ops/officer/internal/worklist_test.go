@@ -6,8 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Promise: the answers to one flood are one alarm, and push no other FLASH down. A warning in one
@@ -31,7 +31,7 @@ func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
 	ring("XB", hotline.KindAlert, attacks[0].ID)
 
 	var own []hotline.Party
-	for n, it := range worklist.Alarms(&agenda, attacks) {
+	for n, it := range board.Alarms(&agenda, attacks) {
 		if it.Flood == nil {
 			own = append(own, it.Task.Peer)
 		}
@@ -54,14 +54,14 @@ func TestTaskUpToALabel(t *testing.T) {
 	flood.Together = []words.Task{labelled(red)}
 	carrier.Quoted = red
 	for name, task := range map[string]words.Task{"correction": correction, "flood": flood, "automatic alert": carrier} {
-		if part, _ := worklist.TaskUpTo(&task, amber); part != nil {
+		if part, _ := board.TaskUpTo(&task, amber); part != nil {
 			t.Errorf("a %s with a stricter part remains", name)
 		}
 	}
 	asked := carrier
 	asked.Business = &words.BusinessRow{Count: new(hotline.Count),
 		Answers: []words.BusinessAnswer{{Party: "XB", Label: red}, {Party: "XC", Label: amber}}}
-	part, isWhole := worklist.TaskUpTo(&asked, amber)
+	part, isWhole := board.TaskUpTo(&asked, amber)
 	if isWhole || part.TLP() != amber || part.Business.Count != nil || len(part.Business.Answers) != 1 {
 		t.Errorf("up to AMBER: %+v, whole: %t", part.Business, isWhole)
 	}

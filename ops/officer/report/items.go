@@ -9,21 +9,20 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // decideLines returns what our party must decide or do, whichever officer does it. Alarms come first,
 // then the decisions that only a director can take and the attacks. The technicians' work and
 // practice come last.
 func (p *page) decideLines() []line {
-	var alarms, others, findings, practice []worklist.Item
-	for _, it := range p.board.Rest.In(worklist.AlarmSection, worklist.OursSection, worklist.ColleagueSection, worklist.WaitingSection) {
+	var alarms, others, findings, practice []board.Item
+	for _, it := range p.board.Rest.In(board.AlarmSection, board.OursSection, board.ColleagueSection, board.WaitingSection) {
 		switch {
-		case it.Section == worklist.WaitingSection && !isCall(it):
+		case it.Section == board.WaitingSection && !isCall(it):
 		case p.statusPrefix(it.Status) != "":
 			practice = append(practice, it)
 		case it.IsFinding():
@@ -35,8 +34,8 @@ func (p *page) decideLines() []line {
 		}
 	}
 	todo := func(isPractice bool) []line {
-		return p.todoLines(func(t *situation.Text, in worklist.Section) bool {
-			return in != worklist.LaterSection && (p.statusPrefix(t.Status) != "") == isPractice
+		return p.todoLines(func(t *board.Text, in board.Section) bool {
+			return in != board.LaterSection && (p.statusPrefix(t.Status) != "") == isPractice
 		})
 	}
 	lines := slices.Concat(p.itemLines(alarms), todo(false), p.itemLines(others),
@@ -49,29 +48,29 @@ func (p *page) decideLines() []line {
 
 // laterLines returns what we must do with more than a day left.
 func (p *page) laterLines() []line {
-	isLater := func(_ *situation.Text, in worklist.Section) bool { return in == worklist.LaterSection }
-	return append(p.todoLines(isLater), p.itemLines(p.board.Rest.In(worklist.LaterSection))...)
+	isLater := func(_ *board.Text, in board.Section) bool { return in == board.LaterSection }
+	return append(p.todoLines(isLater), p.itemLines(p.board.Rest.In(board.LaterSection))...)
 }
 
 // isCall reports whether one of our officers must telephone about an item for which we wait.
-func isCall(it worklist.Item) bool { return it.Task != nil && it.Task.Item.Step == desk.StepTelephone }
+func isCall(it board.Item) bool { return it.Task != nil && it.Task.Item.Step == desk.StepTelephone }
 
 // itemLines returns a line for each item, except for marked cases, which have a section of their
 // own. Equal tasks of one case share a line, with the earliest deadline.
-func (p *page) itemLines(items []worklist.Item) (lines []line) {
+func (p *page) itemLines(items []board.Item) (lines []line) {
 	type key struct {
 		name string
 		in   hotline.CaseID
 	}
 	type group struct {
-		first    worklist.Item
+		first    board.Item
 		count    uint64
 		deadline hotline.Time
 	}
 	var order []key
 	groups := map[key]*group{}
 	for _, it := range items {
-		if it.Kind == worklist.MarkedCaseItem {
+		if it.Kind == board.MarkedCaseItem {
 			continue
 		}
 		k := key{p.itemName(it), *cmp.Or(it.Case, new(hotline.CaseID))}
@@ -113,7 +112,7 @@ func (p *page) withDeadline(l line, deadline hotline.Time) line {
 	return l
 }
 
-func (p *page) itemName(it worklist.Item) string {
+func (p *page) itemName(it board.Item) string {
 	kind, urgency := "", ""
 	if it.Task != nil {
 		t := *it.Task
@@ -136,13 +135,13 @@ func (p *page) subjectOf(t *words.Task) string {
 	if t.Header == nil || isInTable {
 		return ""
 	}
-	return situation.Shorten(words.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
+	return board.Shorten(words.IsolateAddresses(p.CaseTitle(t.Header, t.Body, p.report.Party)))
 }
 
 // marksOfOtherCases returns a line for each disputed or late case that the report has not read.
 func (p *page) marksOfOtherCases() (lines []line) {
 	for _, it := range p.list.Items {
-		if it.Kind == worklist.MarkedCaseItem && p.number(it.Case) == "" {
+		if it.Kind == board.MarkedCaseItem && p.number(it.Case) == "" {
 			lines = append(lines, line{Time: minute(it.Marked.Marks[0].Time), Grave: true,
 				Lead: p.statusPrefix(it.Status) + it.Name(p.Formatter), Text: p.Isolate(string(it.Case.Party) + "/" + it.Case.ID.Short())})
 		}
@@ -173,8 +172,8 @@ func (p *page) legalDecisionIn(a *casefile.Attack) legalDecision {
 }
 
 // legalDecisions words those of a situation. States for which the same is to decide share a text.
-func (p *page) legalDecisions(s *situation.Situation) (texts []string) {
-	all := seq.Map(s.Lines, func(l *situation.Line) legalDecision { return p.legalDecisionIn(l.Attack) })
+func (p *page) legalDecisions(s *board.Situation) (texts []string) {
+	all := seq.Map(s.Lines, func(l *board.Line) legalDecision { return p.legalDecisionIn(l.Attack) })
 	for _, same := range seq.Group(all, func(d legalDecision) codebook.Key { return d.text }) {
 		if same[0].text != "" {
 			states := p.List(seq.Unique(seq.Map(same, func(d legalDecision) string { return p.PartyName(d.party) })))

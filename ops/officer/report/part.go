@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -31,22 +31,22 @@ func WriteUpTo(w io.Writer, r *words.Report, ceiling hotline.TLP, b *codebook.Bo
 	p.Links = links
 	p.Warnings = []string{p.Text("report.part", "label", p.Isolate(ceiling.String()))}
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
-	list, situations := situation.OfReport(r)
+	list, situations := board.OfReport(r)
 	if r.Stale {
 		p.Warnings = append(p.Warnings, p.Text("report.stale"))
 	}
 	if r.Incomplete || r.MoreCases+r.MoreAttacks+len(list.Unread)+len(list.OlderBusiness) > 0 {
 		p.Warnings = append(p.Warnings, p.Text("console.talk-incomplete"))
 	}
-	p.board = new(situation.Board)
+	p.board = new(board.Board)
 	for _, s := range situations.Situations {
 		if part := s.Redacted(ceiling); part != nil {
 			p.board.Situations = append(p.board.Situations, part)
 		}
 	}
 	// The order of the whole board follows from stricter statements too.
-	slices.SortStableFunc(p.board.Situations, func(x, y *situation.Situation) int {
-		return cmp.Or(situation.Compare(x, y), cmp.Compare(firstCase(x), firstCase(y)))
+	slices.SortStableFunc(p.board.Situations, func(x, y *board.Situation) int {
+		return cmp.Or(board.Compare(x, y), cmp.Compare(firstCase(x), firstCase(y)))
 	})
 	p.writeSituations()
 	p.Brief = slices.DeleteFunc([]*section{
@@ -56,4 +56,4 @@ func WriteUpTo(w io.Writer, r *words.Report, ceiling hotline.TLP, b *codebook.Bo
 	return pageTemplate().Execute(w, p)
 }
 
-func firstCase(s *situation.Situation) string { return cmp.Or(s.Cases...).Key() }
+func firstCase(s *board.Situation) string { return cmp.Or(s.Cases...).Key() }

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -50,7 +50,7 @@ func TestRecordKeepsLines(t *testing.T) {
 	c := new(words.Case)
 	c.Entries = append(c.Entries, entry(0, hotline.KindText, text+strings.Repeat("\n", 900)+"End.\n"))
 	wantMatch(t, printed(t, c, codebook.English), `<q dir="auto">`+regexp.QuoteMeta(text)+"\n\nEnd.</q>")
-	if got := situation.Shorten(quoteLines(text)); got != quote(text) {
+	if got := board.Shorten(quoteLines(text)); got != quote(text) {
 		t.Errorf("the brief has %q", got)
 	}
 }

@@ -30,10 +30,9 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 var (
@@ -82,9 +81,9 @@ type page struct {
 	Appendix []*section
 
 	report     *words.Report
-	list       *worklist.List
-	board      *situation.Board
-	situations []*situation.Text
+	list       *board.List
+	board      *board.Board
+	situations []*board.Text
 }
 
 // maxSummary limits an officer's summary in characters, so that it leaves room on the first sheet.
@@ -148,7 +147,7 @@ func newHead(r *words.Report, b *codebook.Book) *page {
 func newPage(r *words.Report, b *codebook.Book) (*page, error) {
 	p := newHead(r, b)
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
-	p.list, p.board = situation.OfReport(r)
+	p.list, p.board = board.OfReport(r)
 	p.writeSituations()
 	p.orderCases()
 	if r.Since == 0 {
@@ -175,10 +174,10 @@ func newPage(r *words.Report, b *codebook.Book) (*page, error) {
 // orderCases puts the cases of the situations first, so that the brief reads in the order of their
 // numbers.
 func (p *page) orderCases() {
-	order := slices.Concat(p.board.Attacks(), p.board.Business(worklist.OursSection, worklist.ColleagueSection, worklist.WaitingSection, worklist.LaterSection))
+	order := slices.Concat(p.board.Attacks(), p.board.Business(board.OursSection, board.ColleagueSection, board.WaitingSection, board.LaterSection))
 	place := func(c words.ReportCase) uint {
 		// A case without a situation gets the largest number.
-		return uint(slices.IndexFunc(order, func(s *situation.Situation) bool { return slices.Contains(s.Cases, c.ID) }))
+		return uint(slices.IndexFunc(order, func(s *board.Situation) bool { return slices.Contains(s.Cases, c.ID) }))
 	}
 	slices.SortStableFunc(p.report.Cases, func(a, b words.ReportCase) int { return cmp.Compare(place(a), place(b)) })
 }

@@ -11,11 +11,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // section is a heading with a list, or with situations.
@@ -56,7 +55,7 @@ func (p *page) brief() []*section {
 	cases := &section{ID: "cases", Heading: p.Text("report.cases")}
 	marked := &section{ID: "marked", Heading: p.Say("marked")}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"),
-		Lines: p.itemLines(slices.DeleteFunc(p.board.Rest.In(worklist.WaitingSection), isCall))}
+		Lines: p.itemLines(slices.DeleteFunc(p.board.Rest.In(board.WaitingSection), isCall))}
 	business := &section{ID: "business", Heading: p.Text("console.business"), Blocks: p.businessBlocks()}
 	for _, text := range p.list.SayOlderBusiness(p.Formatter) {
 		business.Lines = append(business.Lines, line{Text: text})
@@ -66,7 +65,7 @@ func (p *page) brief() []*section {
 		c := &r.Cases[i]
 		last.Lines = append(last.Lines, p.lastLines(c)...)
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
-		isTold := func(s *situation.Situation) bool { return slices.Contains(s.Cases, c.ID) }
+		isTold := func(s *board.Situation) bool { return slices.Contains(s.Cases, c.ID) }
 		if r.Since != 0 && !slices.ContainsFunc(p.board.Situations, isTold) {
 			cases.Lines = append(cases.Lines, p.caseLine(c))
 		}
@@ -127,7 +126,7 @@ func (p *page) appendix() (list []*section) {
 
 // caseLine is the line of a case without an attack, in the report of a period.
 func (p *page) caseLine(c *words.ReportCase) line {
-	return line{Time: minute(c.Opened), Words: situation.Shorten(words.IsolateAddresses(p.title(c))),
+	return line{Time: minute(c.Opened), Words: board.Shorten(words.IsolateAddresses(p.title(c))),
 		Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.incident(c))}
 }
@@ -138,7 +137,7 @@ func (p *page) caseLine(c *words.ReportCase) line {
 func (p *page) lastLines(c *words.ReportCase) []line {
 	var parties []hotline.Party
 	said := map[hotline.Party][]act{}
-	isFolded := slices.ContainsFunc(p.situations, func(t *situation.Text) bool { return t.IsFolded })
+	isFolded := slices.ContainsFunc(p.situations, func(t *board.Text) bool { return t.IsFolded })
 	for _, a := range slices.Backward(p.actsOf(c)) {
 		from := a.Header.From
 		isBrief := p.report.Since != 0 || p.flood() != nil
@@ -190,8 +189,8 @@ func (p *page) lastLine(c *words.ReportCase, a act) line {
 	if x.from == p.report.Party && len(x.to) < len(c.Parties) {
 		lead = p.Text("console.attack-to", "party", lead, "parties", p.PartyNames(x.to))
 	}
-	return line{Time: minute(x.at), Lead: p.number(&c.ID) + lead, Text: x.What, Words: situation.Shorten(x.Words),
-		Translation: situation.Shorten(x.Translation), Grave: refuses(&a.Header)}
+	return line{Time: minute(x.at), Lead: p.number(&c.ID) + lead, Text: x.What, Words: board.Shorten(x.Words),
+		Translation: board.Shorten(x.Translation), Grave: refuses(&a.Header)}
 }
 
 // refuses reports whether the codes of a statement refuse a request.

@@ -8,10 +8,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // block is one situation in the brief. What we must do in it stands under a heading of its own.
@@ -27,7 +26,7 @@ type block struct {
 }
 
 type tableRow struct {
-	situation.Row
+	board.Row
 	They, We, Next []note
 }
 
@@ -36,16 +35,16 @@ type part struct {
 	Notes   []note
 }
 
-// note is a situation.Note with its times in words.
+// note is a board.Note with its times in words.
 type note struct {
-	situation.Note
+	board.Note
 	Time   string
 	IsLate bool
 }
 
 // writeSituations puts the situations of the report into words.
 func (p *page) writeSituations() {
-	w := &situation.Writer{Formatter: p.Formatter, AllReports: true, Covered: p.report.TLP}
+	w := &board.Writer{Formatter: p.Formatter, AllReports: true, Covered: p.report.TLP}
 	p.situations = seq.Map(p.board.Situations, w.Write)
 }
 
@@ -85,9 +84,9 @@ func (p *page) businessBlocks() (blocks []block) {
 	return blocks
 }
 
-func (p *page) block(t *situation.Text) block {
+func (p *page) block(t *board.Text) block {
 	b := block{Class: "business", Lead: p.numberOf(t.Situation) + p.statusPrefix(t.Status), Risk: t.Risk,
-		Title: situation.Shorten(words.IsolateAddresses(t.Title)), Words: words.IsolateAddresses(t.Words), Remarks: join(slices.Clone(t.Remarks)...)}
+		Title: board.Shorten(words.IsolateAddresses(t.Title)), Words: words.IsolateAddresses(t.Words), Remarks: join(slices.Clone(t.Remarks)...)}
 	if !t.IsAttack() {
 		b.Title = t.Title
 	}
@@ -104,8 +103,8 @@ func (p *page) block(t *situation.Text) block {
 	return b
 }
 
-func (p *page) notes(list []situation.Note) []note {
-	return seq.Map(list, func(n situation.Note) note {
+func (p *page) notes(list []board.Note) []note {
+	return seq.Map(list, func(n board.Note) note {
 		var times []string
 		if n.At != 0 {
 			times = append(times, p.shortTime(n.At))
@@ -116,8 +115,8 @@ func (p *page) notes(list []situation.Note) []note {
 		} else if n.Due != 0 {
 			times = append(times, p.Say("by", "time", p.shortTime(n.Due)))
 		}
-		n.Quotes = seq.Map(n.Quotes, func(q situation.Quotation) situation.Quotation {
-			return situation.Quotation{By: q.By, Words: words.IsolateAddresses(q.Words)}
+		n.Quotes = seq.Map(n.Quotes, func(q board.Quotation) board.Quotation {
+			return board.Quotation{By: q.By, Words: words.IsolateAddresses(q.Words)}
 		})
 		return note{n, p.List(times), isLate}
 	})
@@ -125,13 +124,13 @@ func (p *page) notes(list []situation.Note) []note {
 
 // sectorsAndOwner returns what the cases of an attack add to its heading. It names no sector if a
 // case has other attacks too, whose victims may have been told their own.
-func (p *page) sectorsAndOwner(t *situation.Text) (list []string) {
+func (p *page) sectorsAndOwner(t *board.Text) (list []string) {
 	for i := range p.report.Cases {
 		c := &p.report.Cases[i]
 		if !slices.Contains(t.Cases, c.ID) {
 			continue
 		}
-		isOther := func(x *situation.Text) bool { return x != t && x.IsAttack() && slices.Contains(x.Cases, c.ID) }
+		isOther := func(x *board.Text) bool { return x != t && x.IsAttack() && slices.Contains(x.Cases, c.ID) }
 		if !slices.ContainsFunc(p.situations, isOther) && len(p.factsTo(c.File, p.sectors)) <= 1 {
 			list = append(list, p.sectors(p.newestFacts(c.File)))
 		}
@@ -145,7 +144,7 @@ func (p *page) sectorsAndOwner(t *situation.Text) (list []string) {
 func (p *page) sectors(f *hotline.Facts) string { return p.List(p.TranslateCodes("sector", f.Sectors)) }
 
 // numberOf returns the number of the first case of a situation that the report has, or "".
-func (p *page) numberOf(s *situation.Situation) string {
+func (p *page) numberOf(s *board.Situation) string {
 	for _, id := range s.Cases {
 		if number := p.number(&id); number != "" {
 			return number
@@ -155,17 +154,17 @@ func (p *page) numberOf(s *situation.Situation) string {
 }
 
 // todoLines says what we must do in the situations that keep accepts.
-func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lines []line) {
+func (p *page) todoLines(keep func(*board.Text, board.Section) bool) (lines []line) {
 	for _, t := range p.situations {
 		add := func(l line) {
 			l.Lead = p.numberOf(t.Situation) + p.statusPrefix(t.Status) + l.Lead
 			if p.report.Since != 0 { // its table may be on a later sheet
-				l.Words = situation.Shorten(words.IsolateAddresses(cmp.Or(t.Words, t.Title)))
+				l.Words = board.Shorten(words.IsolateAddresses(cmp.Or(t.Words, t.Title)))
 			}
 			lines = append(lines, l)
 		}
 		for _, text := range p.legalDecisions(t.Situation) {
-			if keep(t, worklist.OursSection) {
+			if keep(t, board.OursSection) {
 				add(line{Lead: text})
 			}
 		}
@@ -179,15 +178,15 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 				it := *x.Item
 				it.Status = 0 // add names it
 				add(p.withDeadline(line{Lead: p.itemName(it)}, x.Due))
-			case x.Item == nil && keep(t, worklist.OursSection) && len(t.Rows) == 1:
+			case x.Item == nil && keep(t, board.OursSection) && len(t.Rows) == 1:
 				add(p.withDeadline(line{Lead: x.Text, Text: p.PartyNames(t.StatesIn(x.Rows))}, t.OursBy(x.Rows)))
-			case x.Item == nil && keep(t, worklist.OursSection):
+			case x.Item == nil && keep(t, board.OursSection):
 				add(p.withDeadline(line{Lead: x.Text}, t.OursBy(x.Rows)))
 			}
 		}
 		// If no reply is owed, the turn is the other state's, but nothing reminds it.
 		for _, text := range t.Stalled {
-			if keep(t, worklist.OursSection) {
+			if keep(t, board.OursSection) {
 				add(line{Lead: text})
 			}
 		}
@@ -197,7 +196,7 @@ func (p *page) todoLines(keep func(*situation.Text, worklist.Section) bool) (lin
 
 // isInTable reports whether some situation tells a statement.
 func (p *page) isInTable(id hotline.ID) bool {
-	return slices.ContainsFunc(p.board.Situations, func(s *situation.Situation) bool { return s.Tells(id) })
+	return slices.ContainsFunc(p.board.Situations, func(s *board.Situation) bool { return s.Tells(id) })
 }
 
 // shortTime leaves out the date of the day on which the report is made.
@@ -207,8 +206,8 @@ func (p *page) shortTime(t hotline.Time) string {
 }
 
 // flood returns the flood that the report of a case is about, or nil.
-func (p *page) flood() *situation.Text {
-	n := slices.IndexFunc(p.situations, func(t *situation.Text) bool { return t.IsFlood })
+func (p *page) flood() *board.Text {
+	n := slices.IndexFunc(p.situations, func(t *board.Text) bool { return t.IsFlood })
 	if n < 0 || p.report.Since != 0 {
 		return nil
 	}

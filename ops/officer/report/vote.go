@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -55,7 +55,7 @@ func (p *page) evidenceLines(c *words.ReportCase) (lines []line) {
 			continue
 		}
 		x := p.saying(a)
-		lines = append(lines, line{Time: minute(x.at), Lead: x.What, Text: p.PartyName(x.from), Words: situation.Shorten(x.Words)})
+		lines = append(lines, line{Time: minute(x.at), Lead: x.What, Text: p.PartyName(x.from), Words: board.Shorten(x.Words)})
 		if b, ok := a.Body.(*hotline.Evidence); ok && b.File != nil {
 			lines = append(lines, line{Lead: codebook.Sentence(p.Book.Label("file")), Words: quote(b.File.Name)})
 		}

@@ -8,11 +8,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // CommandFunc returns the command that does a task, or "".
@@ -29,11 +28,11 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *words.Overview, command Com
 	switch {
 	case l.IsCalm():
 		p.Line(p.Text("console.calm"))
-	case l.PressesColleague() && !slices.ContainsFunc(l.In(worklist.AlarmSection, worklist.OursSection), hasTask):
+	case l.PressesColleague() && !slices.ContainsFunc(l.In(board.AlarmSection, board.OursSection), hasTask):
 		p.Line(p.Text("attention.for-colleague"))
 	}
 	// The status ends with the findings in full.
-	p.WriteList(l.Without(func(it worklist.Item) bool { return it.IsFinding() && it.Section != worklist.OursSection }), v, command)
+	p.WriteList(l.Without(func(it board.Item) bool { return it.IsFinding() && it.Section != board.OursSection }), v, command)
 	p.Line()
 	if p.Verbose {
 		p.WriteStatus(v)
@@ -46,27 +45,27 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *words.Overview, command Com
 	p.Line(p.Say("verbose", "flag", codebook.Command(p.Book, "hotline status --verbose")))
 }
 
-func hasTask(it worklist.Item) bool { return it.Task != nil }
+func hasTask(it board.Item) bool { return it.Task != nil }
 
 // OpenItems returns the list of all that is open at the time of a status, for [Sheet.WriteList].
-func OpenItems(o *words.Overview, v *desk.StatusView) *worklist.List {
-	return worklist.NewList(o, v, v.Clock)
+func OpenItems(o *words.Overview, v *desk.StatusView) *board.List {
+	return board.NewList(o, v, v.Clock)
 }
 
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
 // turn, and so have the cases that are disputed or late, and the business that rests.
-func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandFunc) {
-	b := situation.New(l)
-	section := func(heading string, sections ...worklist.Section) {
+func (p *Sheet) WriteList(l *board.List, v *desk.StatusView, command CommandFunc) {
+	b := board.New(l)
+	section := func(heading string, sections ...board.Section) {
 		items := b.Rest.In(sections...)
 		for _, it := range b.Rest.InRows {
 			// The lines have its deadlines, but no command for a task about several cases.
-			if isOwn := it.Section == worklist.OursSection || it.Section == worklist.LaterSection; isOwn && slices.Contains(sections, it.Section) {
+			if isOwn := it.Section == board.OursSection || it.Section == board.LaterSection; isOwn && slices.Contains(sections, it.Section) {
 				items = append(items, it)
 			}
 		}
 		business := b.Business(sections...)
-		if slices.Contains(sections, worklist.WaitingSection) {
+		if slices.Contains(sections, board.WaitingSection) {
 			business = nil
 		}
 		if !p.writeItems(heading, items, v, command) && business != nil {
@@ -74,19 +73,19 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 		}
 		p.writeSituations(business, v, command)
 	}
-	section(p.Text("console.needs-you"), worklist.AlarmSection, worklist.OursSection)
+	section(p.Text("console.needs-you"), board.AlarmSection, board.OursSection)
 	p.writeAttacks(b, v, command)
 	p.WriteMarked(l.Overview, v.Party)
-	section(p.Text("console.owed-by-us"), worklist.ColleagueSection)
-	section(p.Text("console.we-wait"), worklist.WaitingSection)
-	if resting := b.Business(worklist.WaitingSection); resting != nil {
+	section(p.Text("console.owed-by-us"), board.ColleagueSection)
+	section(p.Text("console.we-wait"), board.WaitingSection)
+	if resting := b.Business(board.WaitingSection); resting != nil {
 		p.Line(p.Text("console.business"))
 		p.writeSituations(resting, v, command)
 	}
 	for _, line := range l.SayOlderBusiness(p.Formatter()) {
 		p.Line(line)
 	}
-	section(p.Text("console.due-later"), worklist.LaterSection)
+	section(p.Text("console.due-later"), board.LaterSection)
 	if l.More > 0 {
 		p.Line(p.Say("more-duties", "count", decimal(l.More)))
 	}
@@ -94,19 +93,19 @@ func (p *Sheet) WriteList(l *worklist.List, v *desk.StatusView, command CommandF
 
 // writeItems prints the tasks among some items below a heading, and then a line for each other
 // one. It leaves the marked cases to WriteMarked, and reports whether it has printed anything.
-func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.StatusView, command CommandFunc) bool {
-	items = slices.DeleteFunc(slices.Clone(items), func(it worklist.Item) bool { return it.Kind == worklist.MarkedCaseItem })
+func (p *Sheet) writeItems(heading string, items []board.Item, v *desk.StatusView, command CommandFunc) bool {
+	items = slices.DeleteFunc(slices.Clone(items), func(it board.Item) bool { return it.Kind == board.MarkedCaseItem })
 	if len(items) > 0 {
 		p.Line(heading)
 	}
 	var told []hotline.Party
 	for n, it := range items {
-		isOfFlood := func(x worklist.Item) bool { return x.Flood == it.Flood }
+		isOfFlood := func(x board.Item) bool { return x.Flood == it.Flood }
 		switch {
 		case it.Flood == nil && it.Task != nil:
 			p.writeTask(it.Task, v, command, &told)
 		case it.Flood != nil && slices.IndexFunc(items, isOfFlood) == n:
-			p.writeAnswers(slices.DeleteFunc(slices.Clone(items), func(x worklist.Item) bool { return !isOfFlood(x) }), v, command)
+			p.writeAnswers(slices.DeleteFunc(slices.Clone(items), func(x board.Item) bool { return !isOfFlood(x) }), v, command)
 		}
 	}
 	for _, it := range items {
@@ -118,12 +117,12 @@ func (p *Sheet) writeItems(heading string, items []worklist.Item, v *desk.Status
 }
 
 // writeAnswers prints the answers to one flood as one alarm.
-func (p *Sheet) writeAnswers(answers []worklist.Item, v *desk.StatusView, command CommandFunc) {
+func (p *Sheet) writeAnswers(answers []board.Item, v *desk.StatusView, command CommandFunc) {
 	f, first := p.Formatter(), answers[0].Task
 	label, deadline := first.TLP(), first.Deadline
 	var count uint64
 	for _, it := range answers {
-		count += worklist.CountMessages(it.Task)
+		count += board.CountMessages(it.Task)
 		label = hotline.StrictestTLP(label, it.TLP)
 		deadline = min(deadline, it.Task.Deadline)
 	}
@@ -138,10 +137,10 @@ func (p *Sheet) writeAnswers(answers []worklist.Item, v *desk.StatusView, comman
 }
 
 // itemCommands gives the command that deals with each kind of item that is no task.
-var itemCommands = map[worklist.ItemKind]string{worklist.UnsentListItem: "hotline inquire --by-state",
-	worklist.HitsItem: "hotline triage", worklist.AmendmentItem: "hotline documents", worklist.NoticeItem: "hotline ready"}
+var itemCommands = map[board.ItemKind]string{board.UnsentListItem: "hotline inquire --by-state",
+	board.HitsItem: "hotline triage", board.AmendmentItem: "hotline documents", board.NoticeItem: "hotline ready"}
 
-func (p *Sheet) writeItem(it *worklist.Item) {
+func (p *Sheet) writeItem(it *board.Item) {
 	name := it.Name(p.Formatter())
 	if it.Precedence != 0 {
 		name = p.Precedence(it.Precedence) + "  " + name

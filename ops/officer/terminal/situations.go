@@ -6,18 +6,17 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the
 // cases that were not read.
 func (p *Sheet) WriteAttacks(o *words.Overview, v *desk.StatusView, command CommandFunc) {
-	p.writeAttacks(situation.New(OpenItems(o, v)), v, command)
+	p.writeAttacks(board.New(OpenItems(o, v)), v, command)
 }
 
-func (p *Sheet) writeAttacks(b *situation.Board, v *desk.StatusView, command CommandFunc) {
+func (p *Sheet) writeAttacks(b *board.Board, v *desk.StatusView, command CommandFunc) {
 	attacks := b.Attacks()
 	if len(attacks) > 0 {
 		p.Line(p.Text("console.attacks"))
@@ -28,8 +27,8 @@ func (p *Sheet) writeAttacks(b *situation.Board, v *desk.StatusView, command Com
 	}
 }
 
-func (p *Sheet) writeSituations(list []*situation.Situation, v *desk.StatusView, command CommandFunc) {
-	w := &situation.Writer{Formatter: p.Formatter(), Unfolded: p.Verbose, AllReports: p.Verbose}
+func (p *Sheet) writeSituations(list []*board.Situation, v *desk.StatusView, command CommandFunc) {
+	w := &board.Writer{Formatter: p.Formatter(), Unfolded: p.Verbose, AllReports: p.Verbose}
 	for _, s := range list {
 		t := w.Write(s)
 		p.writeSituationHead(t)
@@ -52,9 +51,9 @@ func (p *Sheet) writeSituations(list []*situation.Situation, v *desk.StatusView,
 	}
 }
 
-func (p *Sheet) writeSituationHead(t *situation.Text) {
+func (p *Sheet) writeSituationHead(t *board.Text) {
 	head := []string{"  " + p.Signed(t.Status)}
-	if t.Precedence != 0 && (t.IsAttack() || t.Section != worklist.WaitingSection) {
+	if t.Precedence != 0 && (t.IsAttack() || t.Section != board.WaitingSection) {
 		head[0] += " " + p.Precedence(t.Precedence)
 	}
 	if !t.IsAttack() {
@@ -75,7 +74,7 @@ func (p *Sheet) writeSituationHead(t *situation.Text) {
 
 // writeCommands prints how to read each row of an attack, and how to take our turn in it. A folded
 // table has only the commands of our turn.
-func (p *Sheet) writeCommands(t *situation.Text, command CommandFunc) {
+func (p *Sheet) writeCommands(t *board.Text, command CommandFunc) {
 	for _, a := range t.Rows {
 		var lines []string
 		if !t.IsFolded {

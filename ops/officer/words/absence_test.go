@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Promise: a row says why a party cannot answer. It allows calm if the party has left, but not
@@ -27,7 +27,7 @@ func TestRowSaysWhyAPartyCannotAnswer(t *testing.T) {
 		if text := f.AttackText(&row, "XB"); !slices.Contains(text.StepTexts, f.Text(key, "party", "XA")) {
 			t.Errorf("%s: %+v", key, text)
 		}
-		l := worklist.NewList(&words.Overview{Attacks: []words.Attack{row}}, &desk.StatusView{Party: "XB"}, 1)
+		l := board.NewList(&words.Overview{Attacks: []words.Attack{row}}, &desk.StatusView{Party: "XB"}, 1)
 		if len(l.Items) != 1 || l.IsCalm() != absence.HasLeft() {
 			t.Errorf("%s: calm is %v with %d items", key, l.IsCalm(), len(l.Items))
 		}

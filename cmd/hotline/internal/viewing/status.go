@@ -12,11 +12,11 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -134,14 +134,14 @@ func addLost(ctx context.Context, s *cli.Session, status map[string]any) {
 
 // readSituations reads the situations for a program. A part that fails only warns, and the result
 // says that it is incomplete.
-func readSituations(ctx context.Context, s *cli.Session, v *desk.StatusView, endedSince hotline.Time) *situation.Listing {
+func readSituations(ctx context.Context, s *cli.Session, v *desk.StatusView, endedSince hotline.Time) *board.Listing {
 	open := terminal.OpenItems(readOverview(ctx, s, v), v)
 	period, err := s.Reader().PeriodReport(ctx, endedSince, false)
 	if err != nil {
 		s.Warn(err)
 		period = &words.Report{Since: endedSince, Incomplete: true}
 	}
-	return situation.NewListing(open, period)
+	return board.NewListing(open, period)
 }
 
 // writeWarningIfStale goes above a list of what waits. The cause follows when the command ends, but

@@ -16,12 +16,12 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 )
@@ -173,7 +173,7 @@ func about(st *hotline.Statement, task func(hotline.ID) words.Task) words.Task {
 // owedEntries returns an entry that this officer owes for each task.
 func owedEntries(tasks ...words.Task) (entries []entry) {
 	for _, t := range tasks {
-		entries = append(entries, entry{Item: worklist.Item{Task: &t}, heading: owed})
+		entries = append(entries, entry{Item: board.Item{Task: &t}, heading: owed})
 	}
 	return entries
 }

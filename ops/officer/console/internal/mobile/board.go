@@ -5,17 +5,16 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Board is what Now lists under one convention, in its order.
 type Board struct {
 	Rings       []words.Task
-	Attacks     []*situation.Situation
+	Attacks     []*board.Situation
 	More        uint64   // duties that the group did not list
 	UnreadCases int      // in which more attacks may go on
 	Broken      []string // the titles of the findings that keep a FLASH from working
@@ -31,7 +30,7 @@ type Board struct {
 
 // entry is an open item that does not ring.
 type entry struct {
-	worklist.Item
+	board.Item
 	heading heading
 	pagedAt hotline.Time // when it last paged this officer; 0 if the console has heard of no page
 }
@@ -49,12 +48,12 @@ const (
 )
 
 // AddItems adds the attacks, and all else that is open and does not ring.
-func (b *Board) AddItems(l *worklist.List, status *session.CachedStatus) {
-	b.Attacks = situation.New(l).Attacks()
+func (b *Board) AddItems(l *board.List, status *session.CachedStatus) {
+	b.Attacks = board.New(l).Attacks()
 	b.More, b.UnreadCases = l.More, l.UnreadCases
 	b.Incomplete = b.Incomplete || l.Pending || len(l.Unread) > 0
 	for _, it := range slices.Concat(l.Items, l.InRows, lineItems(status.Status)) {
-		if it.Rings || it.Kind == worklist.AttackItem || it.Kind == worklist.MarkedCaseItem || it.IsFinding() {
+		if it.Rings || it.Kind == board.AttackItem || it.Kind == board.MarkedCaseItem || it.IsFinding() {
 			continue
 		}
 		e := entry{Item: it}
@@ -68,11 +67,11 @@ func (b *Board) AddItems(l *worklist.List, status *session.CachedStatus) {
 
 // lineItems returns the late duties of the lines, such as an unanswered line test. They page too,
 // but a desk shows them with its lines, so the list of what is open lacks them.
-func lineItems(status *desk.StatusView) (items []worklist.Item) {
+func lineItems(status *desk.StatusView) (items []board.Item) {
 	for _, x := range words.AttentionFromStatus(status).Items {
 		if history.WhoOwes(x.Duty.Class) == history.OnTheLine && x.Duty.Overdue {
 			t := &words.Task{DutyView: x.Duty, Count: x.Count, Late: x.Overdue, Item: x}
-			items = append(items, worklist.Item{Kind: worklist.TaskItem, Section: worklist.WaitingSection, Task: t})
+			items = append(items, board.Item{Kind: board.TaskItem, Section: board.WaitingSection, Task: t})
 		}
 	}
 	return items
@@ -80,13 +79,13 @@ func lineItems(status *desk.StatusView) (items []worklist.Item) {
 
 // headingOf lists whatever may have paged this officer, in whichever section a desk has it. A
 // console that has restarted has not heard of earlier pages, so it cannot go by those alone.
-func headingOf(e *entry, l *worklist.List, ladder *hotline.Ladder) heading {
+func headingOf(e *entry, l *board.List, ladder *hotline.Ladder) heading {
 	t := e.Task
 	if t == nil {
 		return headingOfNotice(e, l.Officer)
 	}
 	isNamed := slices.Contains(t.Item.Who, l.Officer)
-	isOwn := e.Section == worklist.OursSection || e.Section == worklist.LaterSection
+	isOwn := e.Section == board.OursSection || e.Section == board.LaterSection
 	isSetback := isNamed && (t.Item.Step == desk.StepLook || t.Item.Step == desk.StepTelephone)
 	isUrgent := t.Urgency().IsUrgent()
 	switch {
@@ -98,7 +97,7 @@ func headingOf(e *entry, l *worklist.List, ladder *hotline.Ladder) heading {
 		return forColleague
 	case isUrgent && (t.Overdue || isSetback):
 		return whyPaged
-	case isOwn && (isUrgent || t.Stop) && (t.Class != 0 || e.Kind == worklist.BusinessItem):
+	case isOwn && (isUrgent || t.Stop) && (t.Class != 0 || e.Kind == board.BusinessItem):
 		return ourTurn
 	case e.Follows:
 		return unlisted
@@ -115,7 +114,7 @@ func headingOfNotice(e *entry, officer string) heading {
 	switch {
 	case isNamed && e.Notice.Duty.Urgency().IsUrgent():
 		return whyPaged
-	case isNamed, e.Section == worklist.OursSection:
+	case isNamed, e.Section == board.OursSection:
 		return owed
 	}
 	return unlisted
@@ -160,7 +159,7 @@ func (b *Board) findTask(key string) *words.Task {
 }
 
 // findAttack returns the row with a key and its situation, or nil.
-func (b *Board) findAttack(key string) (*words.Attack, *situation.Situation) {
+func (b *Board) findAttack(key string) (*words.Attack, *board.Situation) {
 	for _, s := range b.Attacks {
 		for _, a := range s.Rows {
 			if keyOfAttack(a) == key {
@@ -172,7 +171,7 @@ func (b *Board) findAttack(key string) (*words.Attack, *situation.Situation) {
 }
 
 // attackIn returns the gravest attack in a case, or nil.
-func (b *Board) attackIn(in *hotline.CaseID) *situation.Situation {
+func (b *Board) attackIn(in *hotline.CaseID) *board.Situation {
 	for _, s := range b.Attacks {
 		if in != nil && slices.Contains(s.Cases, *in) {
 			return s

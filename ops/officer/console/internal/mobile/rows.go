@@ -9,9 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // marks is the first line of a row.
@@ -45,14 +44,14 @@ type taskRow struct {
 
 type attackRow struct {
 	marks
-	Text   *situation.Text // nil if all of it is above the label
+	Text   *board.Text // nil if all of it is above the label
 	Lines  []plainRow
 	AtDesk string      // names the states whose rows are above the label, or is ""
 	States []stateLink // lead to the screen of each row
 }
 
 type plainRow struct {
-	situation.PlainLine
+	board.PlainLine
 	timeLeft
 	Task *taskRow // that the line tells, for its button; or nil
 }
@@ -88,7 +87,7 @@ func (w *rowWriter) timeUntil(due hotline.Time) timeLeft {
 
 func (w *rowWriter) task(ctx context.Context, t *words.Task) taskRow {
 	f := w.format
-	part, isWhole := worklist.TaskUpTo(t, w.config.label)
+	part, isWhole := board.TaskUpTo(t, w.config.label)
 	r := taskRow{Card: w.desk.Card(w.book, cmp.Or(part, t)), Button: isForReading(t),
 		marks: marks{Key: keyOf(t), Status: t.Status, Precedence: t.Precedence, timeLeft: w.timeUntil(t.Deadline)}}
 	if r.Unhurried {
@@ -166,7 +165,7 @@ func (w *rowWriter) withoutContent(t *words.Task, whole Card) Card {
 	return Card{Heading: f.Text("mobile.at-desk")}
 }
 
-func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRow {
+func (w *rowWriter) attack(ctx context.Context, s *board.Situation) attackRow {
 	r := attackRow{marks: marks{Status: s.Status, Precedence: s.Precedence}}
 	var withheld []*words.Attack
 	for _, a := range s.Rows {
@@ -182,7 +181,7 @@ func (w *rowWriter) attack(ctx context.Context, s *situation.Situation) attackRo
 	if part == nil {
 		return r
 	}
-	writer := &situation.Writer{Formatter: w.format}
+	writer := &board.Writer{Formatter: w.format}
 	r.Text, r.Label = writer.Write(part), part.Label
 	for _, l := range writer.Plain(r.Text, words.Minute) {
 		line := plainRow{PlainLine: l, timeLeft: w.timeUntil(l.Due)}
@@ -201,7 +200,7 @@ func (r attackRow) hasCase(in *hotline.CaseID) bool {
 
 // shows reports whether the card of an attack has a line for an entry.
 func (r attackRow) shows(e entry) bool {
-	isIt := func(it worklist.Item) bool { return e.Task != nil && keyOf(it.Task) == keyOf(e.Task) }
+	isIt := func(it board.Item) bool { return e.Task != nil && keyOf(it.Task) == keyOf(e.Task) }
 	return r.Text != nil && (slices.ContainsFunc(r.Text.Tasks, isIt) || slices.ContainsFunc(r.Text.InLines, isIt))
 }
 

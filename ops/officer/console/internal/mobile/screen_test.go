@@ -10,9 +10,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/situation"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // goTo returns the screen that follows another when the page asks for a key.
@@ -24,8 +23,8 @@ func (b *bed) goTo(from *screen, key string) *screen {
 }
 
 // situationsOf returns the situations of XA in some attacks.
-func situationsOf(rows ...words.Attack) []*situation.Situation {
-	return situation.Of(worklist.NewList(new(words.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
+func situationsOf(rows ...words.Attack) []*board.Situation {
+	return board.Of(board.NewList(new(words.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
 }
 
 // Promise: the site opens at an alarm that it can answer, unless that would hide a more urgent one.

@@ -7,10 +7,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // whatToDo returns the sentence with which a screen begins. It returns "" if the screen begins with
@@ -36,7 +36,7 @@ func (w *rowWriter) whatToDo(x *screen, p *page) string {
 		return w.whatToDoAbout(x)
 	case x.attack != "":
 		_, s := w.board.findAttack(x.attack)
-		if s != nil && (s.Section == worklist.OursSection || p.Attack.Text == nil) {
+		if s != nil && (s.Section == board.OursSection || p.Attack.Text == nil) {
 			return f.Text("mobile.do-desk")
 		}
 		return f.Text("mobile.do-attack")
@@ -118,7 +118,7 @@ func (w *rowWriter) stillToDo(ctx context.Context, t *words.Task, statements []s
 			in := st.InCase()
 			return e.Task.Subject == st.id || in != nil && e.Case != nil && *in == *e.Case
 		}
-		isOurs := e.Task != nil && e.Section != worklist.WaitingSection && !e.Follows && e.Task.Item.Cause != desk.CauseDirector
+		isOurs := e.Task != nil && e.Section != board.WaitingSection && !e.Follows && e.Task.Item.Cause != desk.CauseDirector
 		switch {
 		case !isOurs || !slices.ContainsFunc(statements, isAbout):
 		case len(still.Tasks) == maxStill:

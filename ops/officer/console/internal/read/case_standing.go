@@ -10,14 +10,13 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // standing is the top of a case: how it stands, whose turn it is, and what was said last.
@@ -102,19 +101,19 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 // own for all that is owed in this case, and for its votes.
 func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*situationRow) {
 	status := i.CurrentStatus()
-	l := worklist.NewList(new(words.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
+	l := board.NewList(new(words.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
 	if status.Status != nil {
 		l = status.OpenItems(r.Site.Now())
 	}
-	l = l.Without(func(it worklist.Item) bool {
-		isCall := it.Kind == worklist.BusinessItem && it.Task.Header.Kind == hotline.KindConsult
+	l = l.Without(func(it board.Item) bool {
+		isCall := it.Kind == board.BusinessItem && it.Task.Header.Kind == hotline.KindConsult
 		return it.Case == nil || *it.Case == p.ID && !isCall
 	})
 	layout := newSituationLayout(r, i, l)
 	layout.onPage, layout.writer.Covered = &p.ID, p.TLP
-	for _, s := range situation.Of(l, p.AttackRows).Situations {
+	for _, s := range board.Of(l, p.AttackRows).Situations {
 		if slices.Contains(s.Cases, p.ID) {
-			s.Tasks = slices.DeleteFunc(s.Tasks, func(it worklist.Item) bool { return *it.Case == p.ID })
+			s.Tasks = slices.DeleteFunc(s.Tasks, func(it board.Item) bool { return *it.Case == p.ID })
 			rows = append(rows, layout.row(s))
 		}
 	}

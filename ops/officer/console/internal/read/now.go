@@ -7,13 +7,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -99,7 +98,7 @@ func nowView(r *web.Request) (*web.Response, error) {
 		slices.SortStableFunc(list.Rows, compareTaskRows)
 	}
 	for _, list := range []situationList{n.OurSituations, n.ForColleagues, n.Awaited, n.LaterSituations} {
-		slices.SortStableFunc(list.Rows, func(x, y *situationRow) int { return situation.Compare(x.Situation, y.Situation) })
+		slices.SortStableFunc(list.Rows, func(x, y *situationRow) int { return board.Compare(x.Situation, y.Situation) })
 	}
 	n.IsCalm = n.IsCalm && !r.MayBeOutdated() // a status may have changed since it was read above
 	return nowTemplate.Show(r.Translate("nav-now"), n), nil
@@ -117,7 +116,7 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	for _, err := range l.Unread {
 		n.Unread = append(n.Unread, fault.Explain(err))
 	}
-	situations, layout := situation.New(l), newSituationLayout(r, i, l)
+	situations, layout := board.New(l), newSituationLayout(r, i, l)
 	for _, s := range situations.Situations {
 		n.addSituation(layout.row(s))
 	}
@@ -125,15 +124,15 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 		switch {
 		case it.Rings:
 		case it.Follows: // the page of its case lists all reports
-		case it.Kind == worklist.AmendmentItem, it.IsFinding() && it.Section != worklist.OursSection: // addGroup shows them in full
+		case it.Kind == board.AmendmentItem, it.IsFinding() && it.Section != board.OursSection: // addGroup shows them in full
 		case it.Task != nil:
 			n.addTask(r, it.Section, newTask(r, i, *it.Task))
-		case it.Kind == worklist.MarkedCaseItem:
+		case it.Kind == board.MarkedCaseItem:
 			n.Marked.Rows = append(n.Marked.Rows, newMarkedRow(r, i, &it))
-		case it.Kind == worklist.UnsentListItem:
+		case it.Kind == board.UnsentListItem:
 			n.UnsentLists = append(n.UnsentLists, unsentList{Status: it.Status, Text: it.Name(r.Formatter()),
 				Path: "/flood/" + i.Name + "/unsent/" + it.Unsent.Name, IsStuck: it.Unsent.Err != nil})
-		case it.Kind == worklist.HitsItem && l.MayTriage:
+		case it.Kind == board.HitsItem && l.MayTriage:
 			n.addHits(r, i, p, it.Notice.Count)
 		default:
 			list := n.listOf(it.Section)
@@ -145,34 +144,34 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 func (n *nowPage) addSituation(row *situationRow) {
 	row.Awaited = "" // each line says whose turn it is
 	switch row.Section {
-	case worklist.OursSection:
+	case board.OursSection:
 		n.OurSituations.add(row)
-	case worklist.ColleagueSection:
+	case board.ColleagueSection:
 		n.ForColleagues.add(row)
-	case worklist.LaterSection:
+	case board.LaterSection:
 		n.LaterSituations.add(row)
 	default:
 		n.Awaited.add(row)
 	}
 }
 
-func (n *nowPage) listOf(s worklist.Section) *taskList {
+func (n *nowPage) listOf(s board.Section) *taskList {
 	switch s {
-	case worklist.AlarmSection:
+	case board.AlarmSection:
 		return &n.Alarms
-	case worklist.OursSection:
+	case board.OursSection:
 		return &n.Tasks
-	case worklist.ColleagueSection:
+	case board.ColleagueSection:
 		return &n.Colleagues
-	case worklist.LaterSection:
+	case board.LaterSection:
 		return &n.Later
 	}
 	return &n.Waits
 }
 
-func (n *nowPage) addTask(r *web.Request, s worklist.Section, t task) {
+func (n *nowPage) addTask(r *web.Request, s board.Section, t task) {
 	row := newTaskRow(t)
-	if s == worklist.ColleagueSection || s == worklist.WaitingSection {
+	if s == board.ColleagueSection || s == board.WaitingSection {
 		row = newWaitRow(r, t)
 	}
 	row.section = s

@@ -9,13 +9,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // These limit what the card of an alarm shows of its statement.
@@ -107,7 +107,7 @@ func (c *alarmCard) joinAnswers(r *web.Request) {
 		row := &c.Also.Rows[n]
 		c.TLP = hotline.StrictestTLP(c.TLP, row.TLP)
 		c.Deadline = min(c.Deadline, row.Deadline)
-		count += worklist.CountMessages(&row.Task)
+		count += board.CountMessages(&row.Task)
 		row.Act, row.Deadline, row.Opened = "", 0, 0
 	}
 	c.Headline = r.Translate("flood-answers", "count", strconv.FormatUint(count, 10))
@@ -122,7 +122,7 @@ func (c *alarmCard) joinAnswers(r *web.Request) {
 // its own button, because the review of the case leaves it out.
 func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 	isJoined := func(t *task) bool { return t.Act != "" && t.Body != nil }
-	count := worklist.CountMessages(&c.Task)
+	count := board.CountMessages(&c.Task)
 	joined := isJoined(&c.task) && c.foldLists()
 	for n := range c.Also.Rows {
 		row := &c.Also.Rows[n]
@@ -130,7 +130,7 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 			continue
 		}
 		joined = true
-		count += worklist.CountMessages(&row.Task)
+		count += board.CountMessages(&row.Task)
 		c.Deadline = min(c.Deadline, row.Deadline)
 		row.Act, row.Deadline = "", 0
 	}

@@ -10,11 +10,11 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // MobileBoard returns the list of one convention for its telephones. Of the other conventions it
@@ -24,7 +24,7 @@ func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Bo
 	for _, current := range r.Site.Sessions {
 		one, p := session.Set{current}, current.Load().CurrentStatus()
 		sound := one.CurrentAlarmSoundState(r.Book)
-		var l *worklist.List
+		var l *board.List
 		if p.Status != nil {
 			l = p.OpenItems(r.Site.Now())
 		}

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -22,9 +23,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 var shiftTemplate = web.NewTemplate[*shiftPage]("shift")
@@ -152,7 +151,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	s := &shift{in: i, Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
 		TLP: hotline.TLPAmber, UnreadCases: l.UnreadCases, OlderBusiness: l.SayOlderBusiness(r.Formatter())}
 	s.Business.ID = "business-" + i.Name
-	board, layout := situation.New(l), newSituationLayout(r, i, l)
+	board, layout := board.New(l), newSituationLayout(r, i, l)
 	layout.writer.AllReports = true
 	for _, x := range board.Situations {
 		row := layout.row(x)
@@ -192,20 +191,20 @@ func readWithdrawn(r *web.Request, i *session.Session, open *words.Overview, sta
 
 // isNotHandedOver reports whether the next shift need not hear of an item. Beside what no handover
 // has, that is a wait outside any case which is neither urgent nor late.
-func isNotHandedOver(it worklist.Item) bool {
+func isNotHandedOver(it board.Item) bool {
 	t := it.Task
-	isRoutineWait := it.Section == worklist.WaitingSection && it.Kind == worklist.TaskItem && t.Case == nil && t.Item.Cause == desk.CauseDuty &&
+	isRoutineWait := it.Section == board.WaitingSection && it.Kind == board.TaskItem && t.Case == nil && t.Item.Cause == desk.CauseDuty &&
 		t.Item.Step == desk.StepWait && t.Item.TakenBy == "" && !t.Overdue && !t.Urgency().IsUrgent()
-	return isRoutineWait || worklist.IsBesideHandover(it)
+	return isRoutineWait || board.IsBesideHandover(it)
 }
 
 // addItem puts an item of the list into its part of the handover.
-func (s *shift) addItem(r *web.Request, i *session.Session, it *worklist.Item) {
+func (s *shift) addItem(r *web.Request, i *session.Session, it *board.Item) {
 	switch t := it.Task; {
 	case t != nil && t.Signer != "":
 		s.addDraft(r, i, t)
 	case isNotHandedOver(*it), s.isToldElsewhere(it):
-	case it.Kind == worklist.HitsItem:
+	case it.Kind == board.HitsItem:
 		s.Hits = it.Notice.Count
 	case len(s.Pressing) >= maxShiftRows:
 		s.Omitted++
@@ -234,13 +233,13 @@ func (s *shift) titleOf(r *web.Request, in *hotline.CaseID) (string, hotline.TLP
 // isToldElsewhere reports whether a situation, or the row of a case or a conversation, tells an
 // item that belongs to no situation. No row tells a reason to telephone, a file to carry, or a
 // statement that has failed.
-func (s *shift) isToldElsewhere(it *worklist.Item) bool {
+func (s *shift) isToldElsewhere(it *board.Item) bool {
 	t := it.Task
 	isListed := it.Case != nil && slices.ContainsFunc(s.OtherCases, func(c caseLine) bool { return c.ID == *it.Case })
 	switch it.Kind {
-	case worklist.MarkedCaseItem:
+	case board.MarkedCaseItem:
 		return isListed || s.hasAttack(*it.Case)
-	case worklist.TaskItem:
+	case board.TaskItem:
 	default:
 		return false
 	}
@@ -412,7 +411,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		// One attack must leave room for the others.
 		text := summarizeSituation(r, a, a.Text)
 		if len(text) > maxSummary/2 {
-			text = summarizeSituation(r, a, (&situation.Writer{Formatter: p, Terse: true}).Write(a.Situation))
+			text = summarizeSituation(r, a, (&board.Writer{Formatter: p, Terse: true}).Write(a.Situation))
 		}
 		if len(text) > maxSummary/2 {
 			text = summarizeSituation(r, a, nil)
@@ -530,7 +529,7 @@ func summarizeDeadline(r *web.Request, at hotline.Time) string {
 
 // summarizeSituation returns the heading of a situation, and a wording of the rest. Without one, it
 // says where the rest is.
-func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) string {
+func summarizeSituation(r *web.Request, s *situationRow, rest *board.Text) string {
 	text := markUnlessActual(r, s.Status, s.Title)
 	if s.IsAttack() {
 		text = s.Title + " (" + r.List([]string{r.Status(s.Status), r.Precedence(s.Precedence), s.Route}) + ")"
@@ -547,7 +546,7 @@ func summarizeSituation(r *web.Request, s *situationRow, rest *situation.Text) s
 		return text + "\n  " + r.Text("situation.withheld") + summarizeIDs(r, s.Cases[0])
 	}
 	clock := func(t hotline.Time) string { return web.UTCTime(t, r.Now()) + " UTC" }
-	for _, l := range (&situation.Writer{Formatter: r.Formatter()}).Plain(rest, clock) {
+	for _, l := range (&board.Writer{Formatter: r.Formatter()}).Plain(rest, clock) {
 		switch {
 		case l.Words != "":
 			text += " “" + l.Words + "”"

@@ -7,17 +7,16 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // situationRow is a situation with its links and buttons, for the part "situation".
 type situationRow struct {
-	*situation.Text
+	*board.Text
 	ID, Instrument, Path string
 	Notes                notesSummary
 	Marks                []string // what is disputed or late, on a screen that has no list of that
@@ -37,7 +36,7 @@ type stateTable struct {
 
 // stateRow is a row of the table, with the box that ticks its state.
 type stateRow struct {
-	situation.Row
+	board.Row
 	ID, Path  string // Path leads to the state's own case, in a flood
 	IsCurrent bool   // the page shows that case
 	Box, Form string // the value of the box, and the id of its form; "" if there is no box
@@ -45,7 +44,7 @@ type stateRow struct {
 
 // todoRow is something that we must do, with the buttons that do it.
 type todoRow struct {
-	situation.Note
+	board.Note
 	Who     string // says for whom it waits instead, or is ""
 	Buttons []button
 }
@@ -61,16 +60,16 @@ type tickForm struct {
 type situationLayout struct {
 	r      *web.Request
 	i      *session.Session
-	writer situation.Writer
+	writer board.Writer
 	drafts []words.Task    // and the other tasks of the agenda
 	onPage *hotline.CaseID // the case whose page shows the situations, or nil
 }
 
-func newSituationLayout(r *web.Request, i *session.Session, l *worklist.List) *situationLayout {
-	return &situationLayout{r: r, i: i, writer: situation.Writer{Formatter: r.Formatter()}, drafts: slices.Concat(l.Alarms, l.Tasks, l.Waits)}
+func newSituationLayout(r *web.Request, i *session.Session, l *board.List) *situationLayout {
+	return &situationLayout{r: r, i: i, writer: board.Writer{Formatter: r.Formatter()}, drafts: slices.Concat(l.Alarms, l.Tasks, l.Waits)}
 }
 
-func (x *situationLayout) row(s *situation.Situation) *situationRow {
+func (x *situationLayout) row(s *board.Situation) *situationRow {
 	t := x.writer.Write(s)
 	row := &situationRow{Text: t, Instrument: x.i.Name, Awaited: t.Awaited}
 	if s.IsAttack() {
@@ -113,7 +112,7 @@ func (s *situationRow) TitleID() string { return "title-" + s.ID }
 
 // Badges returns the status and the precedence of the situation.
 func (s *situationRow) Badges() hotline.Urgency {
-	if !s.IsAttack() && s.Section == worklist.WaitingSection {
+	if !s.IsAttack() && s.Section == board.WaitingSection {
 		return hotline.Urgency{Status: s.Status} // nothing is urgent for us
 	}
 	return hotline.Urgency{Status: s.Status, Precedence: s.Precedence}
@@ -149,7 +148,7 @@ func (x *situationLayout) addAttack(row *situationRow) {
 
 // idOfAttack returns an id that stays when the gravest state changes. The browser would otherwise
 // forget what is open and ticked.
-func idOfAttack(i *session.Session, s *situation.Situation) string {
+func idOfAttack(i *session.Session, s *board.Situation) string {
 	a := slices.MinFunc(s.Rows, func(x, y *words.Attack) int {
 		return cmp.Or(cmp.Compare(x.First.Other, y.First.Other), cmp.Compare(x.First.Victim, y.First.Victim))
 	})
@@ -165,7 +164,7 @@ func idOfAttack(i *session.Session, s *situation.Situation) string {
 
 // offersFreshLog reports whether this officer can read a later round of a flood. One from a single
 // state differs from other attacks by its list.
-func (x *situationLayout) offersFreshLog(s *situation.Situation) bool {
+func (x *situationLayout) offersFreshLog(s *board.Situation) bool {
 	a := s.Rows[0]
 	newest := history.NewestRound(a.File, a.First.Lists)
 	hasList := newest != nil && history.TrafficOf(newest.Body).Omitted > 0
@@ -173,8 +172,8 @@ func (x *situationLayout) offersFreshLog(s *situation.Situation) bool {
 }
 
 // tickForm returns nil if this officer can sign nothing for the states of a flood.
-func (x *situationLayout) tickForm(id string, t *situation.Text) *tickForm {
-	isShared := func(todo situation.Todo) bool { return len(todo.Rows) > 1 }
+func (x *situationLayout) tickForm(id string, t *board.Text) *tickForm {
+	isShared := func(todo board.Todo) bool { return len(todo.Rows) > 1 }
 	f := &tickForm{ID: id + "-states-form", Action: "/together/" + x.i.Name, IsInSight: slices.ContainsFunc(t.Todo, isShared)}
 	if x.i.MaySignKind(hotline.KindText) {
 		f.Acts = []web.Option{{Value: "continues", Text: x.r.Translate("step-continues")},
@@ -190,7 +189,7 @@ func (x *situationLayout) tickForm(id string, t *situation.Text) *tickForm {
 }
 
 // table adds the links to some rows. hasEachState says that no states share a row.
-func (x *situationLayout) table(of *situationRow, rows []situation.Row, hasEachState bool) stateTable {
+func (x *situationLayout) table(of *situationRow, rows []board.Row, hasEachState bool) stateTable {
 	t := stateTable{Title: of.TitleID()}
 	for _, r := range rows {
 		l, row := r.Lines[0], stateRow{Row: r}
@@ -204,7 +203,7 @@ func (x *situationLayout) table(of *situationRow, rows []situation.Row, hasEachS
 			row.Box, row.Form = string(l.State)+"/"+about.ID.String(), of.Ticks.ID
 		}
 		// While it is not our turn, no button leads to the form of our deadline.
-		if n := slices.IndexFunc(r.Next, func(n situation.Note) bool { return n.IsOurs }); n >= 0 && x.onPage == nil &&
+		if n := slices.IndexFunc(r.Next, func(n board.Note) bool { return n.IsOurs }); n >= 0 && x.onPage == nil &&
 			r.Count == 0 && !slices.Contains(l.Row.Movers, x.i.Party()) {
 			row.Next[n].Path = x.formOfDuty(of.Situation, l.Row).Path
 		}
@@ -215,7 +214,7 @@ func (x *situationLayout) table(of *situationRow, rows []situation.Row, hasEachS
 
 // turn returns our move in some rows of an attack. It has the buttons of a single row, unless a
 // draft already takes that step.
-func (x *situationLayout) turn(s *situation.Situation, todo situation.Todo) todoRow {
+func (x *situationLayout) turn(s *board.Situation, todo board.Todo) todoRow {
 	row, a := todoRow{Note: todo.Note}, todo.Rows[0]
 	own := slices.IndexFunc(todo.Rows, x.isOnPage)
 	isOnPage := own >= 0
@@ -265,7 +264,7 @@ func isTurnDraftedIn(a *words.Attack, t *words.Task) bool {
 }
 
 // formOfDuty returns the button of the first duty of ours that a row stands for, or zero.
-func (x *situationLayout) formOfDuty(s *situation.Situation, a *words.Attack) web.Link {
+func (x *situationLayout) formOfDuty(s *board.Situation, a *words.Attack) web.Link {
 	for _, it := range s.InLines {
 		t := it.Task
 		if t.Class == 0 || t.Action == 0 || it.Follows || !t.IsToldBy([]words.Attack{*a}) {

@@ -6,13 +6,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 var stateTemplate = web.NewTemplate[*statePage]("state")
@@ -66,8 +65,8 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	lines, list := listCases(i, cases.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
 	p.Business.ID = "business"
-	open := worklist.NewList(&words.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
-	for _, s := range situation.New(open).Situations {
+	open := board.NewList(&words.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
+	for _, s := range board.New(open).Situations {
 		p.Business.add(newSituationLayout(r, i, open).row(s))
 	}
 	p.Thread = newThread(r, i, talk, p.Path, "")

@@ -8,12 +8,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/situation"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -170,7 +170,7 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 				c.Path, c.Title, c.With = c.in.CaseURL(c.ID), r.CaseTitle(c.in, subject),
 					r.Formatter().PartyNames(c.Parties)
 				if subject != nil && c.others != nil {
-					c.Title = situation.TitleOfFlood(r.Formatter(), subject.Body, 1+len(c.others))
+					c.Title = board.TitleOfFlood(r.Formatter(), subject.Body, 1+len(c.others))
 				}
 				c.addNature(r)
 				c.WeOwe, c.TheyOwe = owedStatements(r, &c.CaseSummary)

@@ -8,12 +8,12 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // task is a words.Task with the texts and links that Now shows for it.
@@ -247,7 +247,7 @@ func (t task) Badges() hotline.Urgency {
 
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
 // does not for a report that is due in a month.
-func (t task) ShowsPrecedence() bool { return worklist.PrecedenceOf(&t.Task) != 0 }
+func (t task) ShowsPrecedence() bool { return board.PrecedenceOf(&t.Task) != 0 }
 
 // addCarrying words the task of carrying a file to a party, and leaves any other task as it is.
 func addCarrying(r *web.Request, t *task) {

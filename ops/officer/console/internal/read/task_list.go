@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // taskList is the data of the part "tasks".
@@ -33,23 +33,23 @@ type taskRow struct {
 	Title    string
 	Subtitle string // names the statement that the task is about, unless Title does
 
-	section worklist.Section
+	section board.Section
 }
 
 // compareTaskRows merges the rows of several conventions in one section.
 func compareTaskRows(x, y taskRow) int {
-	return worklist.CompareTasks(&worklist.Item{Section: x.section, Task: &x.Task}, &worklist.Item{Section: y.section, Task: &y.Task})
+	return board.CompareTasks(&board.Item{Section: x.section, Task: &x.Task}, &board.Item{Section: y.section, Task: &y.Task})
 }
 
 // newNoticeRow returns the row of an item that is no task. System has the details of most.
-func newNoticeRow(r *web.Request, i *session.Session, it *worklist.Item) taskRow {
+func newNoticeRow(r *web.Request, i *session.Session, it *board.Item) taskRow {
 	x := it.Notice
 	t := task{Task: words.Task{DutyView: x.Duty}, Instrument: i.Name, Link: "/system"}
 	return taskRow{task: t, Title: it.Name(r.Formatter()), section: it.Section,
 		ID: fmt.Sprintf("notice-%s-%s-%s-%s-%d", i.Name, x.Cause, x.Reason, x.Duty.Subject, x.Duty.Precedence)}
 }
 
-func newMarkedRow(r *web.Request, i *session.Session, it *worklist.Item) taskRow {
+func newMarkedRow(r *web.Request, i *session.Session, it *board.Item) taskRow {
 	c, p := it.Marked, r.Formatter()
 	t := task{Instrument: i.Name, TLP: it.TLP, Words: p.FirstWords(c.Body), Link: i.CaseURL(c.ID)}
 	t.Status, t.Opened = it.Status, c.Marks[0].Time

@@ -10,16 +10,16 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Alarm is a statement to acknowledge, a draft to release, a peer to telephone, or an urgent duty
 // that is overdue.
 type Alarm struct {
 	words.Task
-	Section worklist.Section
-	Flood   *words.AttackCard // see worklist.Item
+	Section board.Section
+	Flood   *words.AttackCard // see board.Item
 	In      *Session
 	turn    int // set by SortByDeadline
 }
@@ -48,7 +48,7 @@ func (a *Alarm) summarySentence(b *codebook.Book) string {
 func (s Set) Alarms() (list []Alarm) {
 	for _, i := range s.Current() {
 		if p := i.CurrentStatus(); p.Agenda != nil {
-			for _, it := range worklist.Alarms(p.Agenda, p.Attacks) {
+			for _, it := range board.Alarms(p.Agenda, p.Attacks) {
 				list = append(list, Alarm{Task: *it.Task, Section: it.Section, Flood: it.Flood, In: i})
 			}
 		}

@@ -10,10 +10,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // refreshLoop keeps the cached status and the case index up to date, until ctx ends or the state
@@ -86,7 +86,7 @@ func (i *Session) OnEvent(e *desk.Event) {
 	if e.Type == desk.EventPublished || e.Type == desk.EventLost || e.Type == desk.EventBegin {
 		i.renewed.Store(false)
 	}
-	if e.Type == desk.EventLost || e.Type == desk.EventBegin || worklist.ChangesBusiness(e.Kind) {
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || board.ChangesBusiness(e.Kind) {
 		i.counted.Store(false)
 	}
 	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindContacts ||

@@ -29,6 +29,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
@@ -37,7 +38,6 @@ import (
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 const (
@@ -180,13 +180,13 @@ func (p *CachedStatus) NoteAttacksRead() {
 
 // OpenItems returns the list of all that is open at a time of this machine's clock. It sends no
 // request. The caller checks that there is a Status.
-func (p *CachedStatus) OpenItems(now time.Time) *worklist.List {
+func (p *CachedStatus) OpenItems(now time.Time) *board.List {
 	o := &words.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
 		UnreadCases: p.UnreadCases, Business: p.Business, OlderBusiness: p.OlderBusiness, Unsent: p.UnsentLists}
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
 	o.Pending = !p.AttacksRead || len(p.Attacks) == 0 && p.AttacksMayLag()
-	return worklist.NewList(o, p.Status, hotline.TimeOf(now)+p.Drift)
+	return board.NewList(o, p.Status, hotline.TimeOf(now)+p.Drift)
 }
 
 // RecentAcknowledgement says which officer has acknowledged a statement of another party.

@@ -1,4 +1,4 @@
-package situation
+package board
 
 import (
 	"cmp"
@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Line is how an attack stands between us and one other state.
@@ -214,7 +213,7 @@ func (s *Situation) addDeadlines(l *Line) {
 }
 
 func (s *Situation) hasTask(d *desk.DutyView) bool {
-	return slices.ContainsFunc(s.Tasks, func(it worklist.Item) bool {
+	return slices.ContainsFunc(s.Tasks, func(it Item) bool {
 		return it.Task.Class == d.Class && it.Task.Subject == d.Subject && it.Task.Peer == d.Peer
 	})
 }

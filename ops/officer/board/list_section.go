@@ -1,4 +1,4 @@
-package worklist
+package board
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package situation
+package board
 
 import (
 	"cmp"
@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Matter is a request for help, a call for consultations, a vote, a notice or the like, with what
@@ -17,11 +16,11 @@ type Matter struct {
 	*words.BusinessRow
 	ID    hotline.ID
 	At    hotline.Time
-	Label hotline.TLP    // of the statement and its answers
-	Item  *worklist.Item // nil if the list of what is open does not have it
+	Label hotline.TLP // of the statement and its answers
+	Item  *Item       // nil if the list of what is open does not have it
 }
 
-func newMatter(it worklist.Item) *Matter {
+func newMatter(it Item) *Matter {
 	t := it.Task
 	row := cmp.Or(t.Business, &words.BusinessRow{Header: t.Header, Body: t.Body})
 	return &Matter{BusinessRow: row, ID: t.Subject, At: t.Opened, Label: labelOf(it.TLP), Item: &it}
@@ -35,7 +34,7 @@ func (s *Situation) addMatters() {
 	}
 	var all []*Matter
 	for _, it := range s.items {
-		if it.Kind == worklist.BusinessItem {
+		if it.Kind == BusinessItem {
 			all = append(all, newMatter(it))
 		}
 	}

@@ -1,11 +1,11 @@
-// Package worklist makes one list of all that is open at a desk. It gives each item its section,
+// Package board makes one list of all that is open at a desk. It gives each item its section,
 // and says whether all is calm. Package situation groups the items. Now, the telephone, status,
 // watch, the handover and the report only lay that out, so that none of them forgets what another
 // knows. A screen that leaves out a section or a kind does so by name.
 //
 // The list is made from parts that are already read, so no alarm waits for it. The package does no
 // I/O.
-package worklist
+package board
 
 import (
 	"cmp"

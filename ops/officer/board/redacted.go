@@ -1,4 +1,4 @@
-package situation
+package board
 
 import (
 	"slices"
@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Redacted is like [Situation.UpTo] for readers who are not our officers, and takes other business
@@ -26,7 +25,7 @@ func (s *Situation) Redacted(ceiling hotline.TLP) *Situation {
 		return &whole
 	}
 	isStricter := func(x *casefile.Statement) bool { return x != nil && labelOf(x.TLP) < ceiling }
-	isStricterTask := func(it worklist.Item) bool { return it.Kind != worklist.BusinessItem && labelOf(it.TLP) < ceiling }
+	isStricterTask := func(it Item) bool { return it.Kind != BusinessItem && labelOf(it.TLP) < ceiling }
 	whole.items = slices.DeleteFunc(slices.Clone(s.items), isStricterTask)
 	whole.Rows = nil
 	for _, a := range s.Rows {

@@ -1,4 +1,4 @@
-package situation
+package board
 
 import (
 	"cmp"
@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Writer puts situations into the reader's words.
@@ -77,7 +76,7 @@ type Part struct {
 type Todo struct {
 	Note
 	Rows []*words.Attack
-	Item *worklist.Item
+	Item *Item
 }
 
 // Write puts a situation into words.
@@ -92,7 +91,7 @@ func (w *Writer) Write(s *Situation) *Text {
 	} else {
 		m := s.Matters[0]
 		t.Title = m.Name(w.Formatter)
-		if m.Item.Kind != worklist.BusinessItem {
+		if m.Item.Kind != BusinessItem {
 			t.Title = w.Headline(m.Header, m.Body, s.list.Self())
 		}
 		t.Words = shortWords(cmp.Or(history.TitleOf(m.Body), history.TextOf(m.Body)))
@@ -216,7 +215,7 @@ func (w *Writer) matter(s *Situation, m *Matter) (p Part) {
 	for n, line := range m.Lines(w.Formatter) {
 		switch last := len(p.Notes) - 1; {
 		case line.IsDeadline:
-			if m.Item.Section == worklist.WaitingSection { // or else our task has that deadline
+			if m.Item.Section == WaitingSection { // or else our task has that deadline
 				p.Notes = append(p.Notes, Note{Text: w.Text("situation.closes"), Due: m.Count.Closes})
 			}
 		case line.Answer != nil:
@@ -274,16 +273,16 @@ func (w *Writer) wait(x Wait) Note {
 	return n
 }
 
-func (w *Writer) task(s *Situation, it *worklist.Item) Todo {
+func (w *Writer) task(s *Situation, it *Item) Todo {
 	t := it.Task
 	x := Todo{Item: it, Note: Note{Text: w.TaskName(t), Due: t.Deadline, IsOurs: true}}
-	if it.Kind == worklist.BusinessItem && t.Header.Kind == hotline.KindAdmission {
+	if it.Kind == BusinessItem && t.Header.Kind == hotline.KindAdmission {
 		x.Text = w.Text("write.does-finding")
 	}
 	if t.Count > 1 {
 		x.Text += " " + w.Isolate("×"+strconv.FormatUint(t.Count, 10))
 	}
-	if it.Section == worklist.ColleagueSection {
+	if it.Section == ColleagueSection {
 		x.Text = w.Text("console.wait-colleague", "duty", x.Text)
 	}
 	if !s.isMatter(t.Subject) {

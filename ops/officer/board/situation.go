@@ -1,4 +1,4 @@
-// Package situation groups what is open at a desk into situations. A situation is one attack, or
+// Package board groups what is open at a desk into situations. A situation is one attack, or
 // one flood with all its cases, and whatever was asked in those cases. A vote, a notice or a call
 // for consultations outside them is a situation too, and so is any other statement for which we
 // wait on several states.
@@ -14,7 +14,7 @@
 // The package does no I/O.
 //
 // Other programs use [example.org/hotline/ops/client].
-package situation
+package board
 
 import (
 	"cmp"
@@ -25,19 +25,18 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Board is all that is open under one convention.
 type Board struct {
 	Situations []*Situation // the gravest first
 	// Rest has the items that belong to no situation. It says nothing of calm; ask the whole list.
-	Rest *worklist.List
+	Rest *List
 }
 
 // Situation is an attack, or a piece of other business between states.
 type Situation struct {
-	Section    worklist.Section
+	Section    Section
 	Status     hotline.Status
 	Precedence hotline.Precedence // 0 if nobody has to hurry
 	// Label is the strictest label of what the situation tells. A message with a stricter one does
@@ -60,23 +59,23 @@ type Situation struct {
 	Others []Saying
 	// Deadlines holds our duties that concern several lines alike.
 	Deadlines []Deadline
-	Waits     []Wait          // that neither a line nor a matter shows
-	Tasks     []worklist.Item // what our party must do beside taking its turn
+	Waits     []Wait // that neither a line nor a matter shows
+	Tasks     []Item // what our party must do beside taking its turn
 	// InLines holds the duties and steps that the lines stand for. Screens find their forms there.
-	InLines []worklist.Item
+	InLines []Item
 	// Withheld is set if [Situation.UpTo] has left something out.
 	Withheld bool
 
-	items   []worklist.Item // the waits, tasks and business that stand inside
-	list    *worklist.List
+	items   []Item // the waits, tasks and business that stand inside
+	list    *List
 	ceiling hotline.TLP // 0 allows every label
 }
 
 // New groups the items of a list.
-func New(l *worklist.List) *Board { return Of(l, l.Attacks) }
+func New(l *List) *Board { return Of(l, l.Attacks) }
 
 // OfReport returns the list of a report, and its situations with the attacks that have ended.
-func OfReport(r *words.Report) (*worklist.List, *Board) {
+func OfReport(r *words.Report) (*List, *Board) {
 	var rows []words.Attack
 	for _, c := range r.Cases {
 		if r.Since == 0 {
@@ -85,18 +84,18 @@ func OfReport(r *words.Report) (*worklist.List, *Board) {
 			rows = append(rows, c.Rows...)
 		}
 	}
-	l := worklist.NewList(&r.Open, &r.Status, r.Made)
+	l := NewList(&r.Open, &r.Status, r.Made)
 	return l, Of(l, rows)
 }
 
 // Of is like New, but has these rows in place of the list's attacks. They may have ended.
-func Of(l *worklist.List, rows []words.Attack) *Board {
-	b := &Board{Rest: l.Without(func(worklist.Item) bool { return true })}
+func Of(l *List, rows []words.Attack) *Board {
+	b := &Board{Rest: l.Without(func(Item) bool { return true })}
 	for _, group := range groupRows(words.FoldCards(rows), l.Self()) {
 		b.Situations = append(b.Situations, newAttack(l, group))
 	}
 	for _, it := range l.Items {
-		if it.Kind == worklist.BusinessItem && b.holderOf(it, true) == nil {
+		if it.Kind == BusinessItem && b.holderOf(it, true) == nil {
 			b.Situations = append(b.Situations, newBusiness(l, it))
 		}
 	}
@@ -107,7 +106,7 @@ func Of(l *worklist.List, rows []words.Attack) *Board {
 	}
 	for _, it := range l.Items {
 		switch s := b.holderOf(it, false); {
-		case it.Kind == worklist.AttackItem:
+		case it.Kind == AttackItem:
 		case s != nil:
 			s.items = append(s.items, it)
 		default:
@@ -134,7 +133,7 @@ func (b *Board) Attacks() []*Situation {
 }
 
 // Business returns the other situations in some sections, or nil.
-func (b *Board) Business(sections ...worklist.Section) (list []*Situation) {
+func (b *Board) Business(sections ...Section) (list []*Situation) {
 	for _, s := range b.Situations {
 		if !s.IsAttack() && slices.Contains(sections, s.Section) {
 			list = append(list, s)
@@ -163,7 +162,7 @@ func groupRows(folded []words.Attack, self hotline.Party) (groups [][]*words.Att
 	for _, same := range seq.Group(folded, keyOf) {
 		var group []*words.Attack
 		for _, a := range same {
-			for _, row := range worklist.RowsOf(&a) {
+			for _, row := range RowsOf(&a) {
 				row.Card = a.Card
 				group = append(group, &row)
 			}
@@ -173,7 +172,7 @@ func groupRows(folded []words.Attack, self hotline.Party) (groups [][]*words.Att
 	return groups
 }
 
-func newAttack(l *worklist.List, rows []*words.Attack) *Situation {
+func newAttack(l *List, rows []*words.Attack) *Situation {
 	first := rows[0]
 	s := &Situation{list: l, Rows: rows, Status: first.Status, Precedence: first.Precedence,
 		IsFlood: first.Card != nil, Incomplete: first.Card != nil && first.Card.Incomplete}
@@ -186,9 +185,9 @@ func newAttack(l *worklist.List, rows []*words.Attack) *Situation {
 	return s
 }
 
-func newBusiness(l *worklist.List, it worklist.Item) *Situation {
+func newBusiness(l *List, it Item) *Situation {
 	s := &Situation{list: l, Status: it.Status, Precedence: it.Precedence}
-	if it.Section == worklist.WaitingSection && l.ActBy(it.Task) == 0 {
+	if it.Section == WaitingSection && l.ActBy(it.Task) == 0 {
 		s.Precedence = 0 // or a party could push its notices before all others
 	}
 	if it.Case != nil {
@@ -218,7 +217,7 @@ func (s *Situation) IsCalm() bool {
 }
 
 // Business returns the item of a situation that is no attack.
-func (s *Situation) Business() worklist.Item { return *s.Matters[0].Item }
+func (s *Situation) Business() Item { return *s.Matters[0].Item }
 
 // Tells reports whether the situation tells a statement, in a line or below the table.
 func (s *Situation) Tells(id hotline.ID) bool {
@@ -229,7 +228,7 @@ func (s *Situation) Tells(id hotline.ID) bool {
 
 // fill works out all that follows from the rows and the items.
 func (s *Situation) fill() {
-	s.Section = worklist.WaitingSection
+	s.Section = WaitingSection
 	if !s.IsAttack() {
 		s.Section = s.Business().Section
 	}
@@ -242,9 +241,9 @@ func (s *Situation) fill() {
 	s.ActBy = s.firstDeadline()
 	hasTurn := slices.ContainsFunc(s.Lines, func(l *Line) bool { return l.Turn == Ours })
 	// We do not wait in an attack in which we owe an answer, even if that can take days.
-	owes := func(it worklist.Item) bool { return it.Section == worklist.OursSection || s.IsAttack() }
+	owes := func(it Item) bool { return it.Section == OursSection || s.IsAttack() }
 	if hasTurn || slices.ContainsFunc(s.Tasks, owes) {
-		s.Section = worklist.OursSection
+		s.Section = OursSection
 	}
 }
 
@@ -279,7 +278,7 @@ func (s *Situation) firstDeadline() (first hotline.Time) {
 	}
 	for _, it := range s.items {
 		// The business itself counts, and not the waits for its acknowledgement.
-		if s.IsAttack() || it.Kind == worklist.BusinessItem {
+		if s.IsAttack() || it.Kind == BusinessItem {
 			note(s.list.ActBy(it.Task))
 		}
 	}
@@ -296,7 +295,7 @@ func Compare(x, y *Situation) int {
 
 func (s *Situation) rank() int {
 	hasEnded := s.IsAttack() && !s.GoesOn()
-	rests := !s.IsAttack() && s.Section == worklist.WaitingSection && s.ActBy == 0
+	rests := !s.IsAttack() && s.Section == WaitingSection && s.ActBy == 0
 	return slices.Index([]bool{s.LifeAtRisk, !s.IsCalm() && !hasEnded && !rests, s.IsCalm(), hasEnded, rests}, true)
 }
 
@@ -324,7 +323,7 @@ func (s *Situation) UpTo(ceiling hotline.TLP) *Situation {
 // With returns how an attack stands with the states of one of its rows.
 func (s *Situation) With(row *words.Attack) *Situation {
 	part := newAttack(s.list, []*words.Attack{row})
-	part.items = slices.DeleteFunc(slices.Clone(s.items), func(it worklist.Item) bool { return part.fit(it) == 0 })
+	part.items = slices.DeleteFunc(slices.Clone(s.items), func(it Item) bool { return part.fit(it) == 0 })
 	part.fill()
 	return part
 }

@@ -1,4 +1,4 @@
-package situation
+package board
 
 import (
 	"cmp"
@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // Listing is the situations for a program, through [words.JSONValue]. Its names are promised to
@@ -26,7 +25,7 @@ type Listing struct {
 
 type listed struct {
 	Kind       string             `json:"kind"` // attack, flood, or the kind of the statement of other business
-	Section    worklist.Section   `json:"section"`
+	Section    Section            `json:"section"`
 	Status     hotline.Status     `json:"status"`
 	Precedence hotline.Precedence `json:"precedence,omitempty"`
 	TLP        hotline.TLP        `json:"tlp"`
@@ -88,7 +87,7 @@ type listedAnswer struct {
 }
 
 // NewListing lists the situations of what is open, and the attacks that a report has as ended.
-func NewListing(open *worklist.List, period *words.Report) *Listing {
+func NewListing(open *List, period *words.Report) *Listing {
 	l := &Listing{Open: seq.Map(New(open).Situations, listedOf), Complete: open.IsComplete() && len(open.OlderBusiness) == 0,
 		EndedSince: period.Since, EndedComplete: !period.Incomplete && !period.Stale && period.MoreCases == 0}
 	l.Complete = l.Complete && !slices.ContainsFunc(l.Open, func(x listed) bool { return x.Incomplete })

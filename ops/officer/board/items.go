@@ -1,4 +1,4 @@
-package situation
+package board
 
 import (
 	"slices"
@@ -7,11 +7,10 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/ops/officer/worklist"
 )
 
 // keepsItsEntry reports whether an item stands by itself even in a case of a situation.
-func keepsItsEntry(it worklist.Item) bool {
+func keepsItsEntry(it Item) bool {
 	t := it.Task
 	if t == nil {
 		return true // such as a dispute
@@ -26,18 +25,18 @@ func keepsItsEntry(it worklist.Item) bool {
 }
 
 // isSharedWait reports whether an item is the wait for one of several states about one statement.
-func isSharedWait(l *worklist.List, it worklist.Item) bool {
-	isWait := func(x worklist.Item) bool {
-		return x.Kind == worklist.TaskItem && x.Section == worklist.WaitingSection && x.Task.Count <= 1 && x.Task.Header != nil
+func isSharedWait(l *List, it Item) bool {
+	isWait := func(x Item) bool {
+		return x.Kind == TaskItem && x.Section == WaitingSection && x.Task.Count <= 1 && x.Task.Header != nil
 	}
-	return isWait(it) && !keepsItsEntry(it) && slices.ContainsFunc(l.Items, func(x worklist.Item) bool {
+	return isWait(it) && !keepsItsEntry(it) && slices.ContainsFunc(l.Items, func(x Item) bool {
 		return isWait(x) && x.Task.Subject == it.Task.Subject && x.Task.Peer != it.Task.Peer
 	})
 }
 
 // holderOf returns the situation in which an item stands, or nil. onlyAttacks leaves out the other
 // business.
-func (b *Board) holderOf(it worklist.Item, onlyAttacks bool) (holder *Situation) {
+func (b *Board) holderOf(it Item, onlyAttacks bool) (holder *Situation) {
 	if keepsItsEntry(it) {
 		return nil
 	}
@@ -52,7 +51,7 @@ func (b *Board) holderOf(it worklist.Item, onlyAttacks bool) (holder *Situation)
 
 // fit says how closely an item belongs to the situation, from 0 for not at all. A case can have
 // several situations.
-func (s *Situation) fit(it worklist.Item) int {
+func (s *Situation) fit(it Item) int {
 	t := it.Task
 	isInCase := it.Case != nil && slices.Contains(s.Cases, *it.Case)
 	isWithPeer := func(a *words.Attack) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
@@ -61,7 +60,7 @@ func (s *Situation) fit(it worklist.Item) int {
 		return 0
 	case !s.IsAttack() && s.Business().Task.Subject == t.Subject:
 		return 3
-	case !isInCase, !s.IsAttack() && it.Kind == worklist.BusinessItem:
+	case !isInCase, !s.IsAttack() && it.Kind == BusinessItem:
 		return 0
 	case slices.ContainsFunc(s.Rows, isWithPeer):
 		return 2
@@ -72,7 +71,7 @@ func (s *Situation) fit(it worklist.Item) int {
 // addTasks adds what our party must do, whichever officer does it.
 func (s *Situation) addTasks() {
 	for _, it := range s.items {
-		if it.Section != worklist.WaitingSection && s.allows(it.TLP) {
+		if it.Section != WaitingSection && s.allows(it.TLP) {
 			s.Tasks = append(s.Tasks, it)
 		}
 	}
@@ -80,7 +79,7 @@ func (s *Situation) addTasks() {
 
 // Wait is what some states owe about one statement.
 type Wait struct {
-	Item    worklist.Item // the one that is due first
+	Item    Item // the one that is due first
 	Parties []hotline.Party
 	Seat    hotline.Seats // set if it is the same seat in each of them
 }
@@ -89,7 +88,7 @@ type Wait struct {
 func (s *Situation) addWaits() {
 	for _, it := range s.items {
 		t := it.Task
-		if it.Section != worklist.WaitingSection || it.Kind == worklist.BusinessItem || s.showsWait(t) || !s.allows(it.TLP) {
+		if it.Section != WaitingSection || it.Kind == BusinessItem || s.showsWait(t) || !s.allows(it.TLP) {
 			continue
 		}
 		isAlike := func(w Wait) bool {
