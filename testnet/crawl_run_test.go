@@ -26,7 +26,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
@@ -205,7 +205,7 @@ func (c *crawl) checkLogs() {
 	kinds := map[string]int{}
 	for _, p := range c.net.Parties {
 		s := c.session(string(p.Code) + "-L1")
-		list, err := s.Connection().List(c.Context(), new(group.Filter), 10_000, 0)
+		list, err := s.Connection().List(c.Context(), new(query.Filter), 10_000, 0)
 		c.must(err)
 		for _, it := range list.Items {
 			if it.From != p.Code {

@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
 )
@@ -86,7 +86,7 @@ func onStick(t *testing.T, o *network.Officer) (folder string) {
 
 func wantLogged(t *testing.T, s *officer.Session, want int, kinds ...hotline.Kind) {
 	t.Helper()
-	v, err := s.Connection().List(t.Context(), &group.Filter{Kinds: kinds}, 100, 0)
+	v, err := s.Connection().List(t.Context(), &query.Filter{Kinds: kinds}, 100, 0)
 	must(t, err)
 	if len(v.Items) != want {
 		t.Errorf("the log has %d of %v, want %d", len(v.Items), kinds, want)

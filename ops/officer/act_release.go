@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
@@ -156,7 +155,7 @@ func (s *Signer) explainRefusedRelease(d *history.Draft, err error) error {
 // countersign checks a draft once more, and signs it with all its parts. It refuses a draft that
 // was withdrawn while this officer read it, but not one that has left without an answer.
 func (s *Signer) countersign(ctx context.Context, d *history.Draft, given Consent) (signed [][]byte, err error) {
-	n := needs.NeedsToSign(&d.Statement.Header, d.Body)
+	n := query.NeedsToSign(&d.Statement.Header, d.Body)
 	n.Status, n.Recent = false, nil // only cautions read these
 	s.Expect(ctx, n)
 	_, err = s.FindDraft(ctx, d.Statement.ID.String())

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/kept"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
@@ -76,7 +75,7 @@ func (s *Signer) DismissLost(id string) (dismissed hotline.ID, _ error) {
 
 // checkKept looks for receipts and losses when a session connects. Unless the command lists what
 // needs a person, it warns of a loss.
-func (s *Session) checkKept(ctx context.Context, n needs.Needs) {
+func (s *Session) checkKept(ctx context.Context, n query.Needs) {
 	lost, _ := s.Log().Lost(ctx) // the status says what could not be checked
 	if len(lost) > 0 && !n.Attention {
 		s.reportNonFatalError(fmt.Errorf("%s; hotline status says more", words.LostFinding(lost).Text))
@@ -109,7 +108,7 @@ func (x *resend) checkStillLost(ctx context.Context) error {
 		return err
 	}
 	since := desk.InboxRequest{Kinds: []hotline.Kind{st.Header.Kind}, Since: min(st.Header.Issued, x.record.Taken)}
-	x.log.Conn.Client.Expect(ctx, needs.GatherRequest(since, desk.OnlyOurs, needs.MostReports))
+	x.log.Conn.Client.Expect(ctx, query.GatherRequest(since, desk.OnlyOurs, query.MostReports))
 	err = x.log.Conn.ScanLog(ctx, since, func(it *desk.InboxItem) (bool, error) {
 		if it.Direction != desk.Sent || !seq.Overlap(it.To, x.record.Awaited()) {
 			return true, nil
@@ -208,7 +207,7 @@ func (x *resend) dismissHint() string {
 // needsNewSignature reports whether a ledger would refuse a statement as it was signed.
 func (x *resend) needsNewSignature(st *hotline.Statement) bool {
 	now, h := x.log.Time(), &st.Header
-	return now-h.Issued > needs.SubmitWindow-resendMargin || h.ConventionVersion != x.log.Convention().Version ||
+	return now-h.Issued > query.SubmitWindow-resendMargin || h.ConventionVersion != x.log.Convention().Version ||
 		x.log.Directory().CheckAuthors(st, now) != nil
 }
 

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/sensor"
 )
@@ -27,7 +27,7 @@ const maxSearched = 10_000
 // SentOfKind returns our party's statements of a kind, newest first. all is false if there may be older
 // ones.
 func SentOfKind(ctx context.Context, s *Session, kind hotline.Kind) (ours []desk.InboxItem, all bool, err error) {
-	v, err := s.Connection().List(ctx, &group.Filter{Kinds: []hotline.Kind{kind}}, maxSearched, 0)
+	v, err := s.Connection().List(ctx, &query.Filter{Kinds: []hotline.Kind{kind}}, maxSearched, 0)
 	if err != nil {
 		return nil, false, err
 	}

@@ -14,9 +14,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -286,7 +286,7 @@ func wantAnswersLikeANode(t *testing.T, s *Session, alert *hotline.Statement) {
 	}
 
 	for kind, want := range map[hotline.Kind]int{hotline.KindAlert: 1, hotline.KindText: 0} {
-		if v, err := c.List(ctx, &group.Filter{Kinds: []hotline.Kind{kind}}, 10, 0); err != nil || len(v.Items) != want {
+		if v, err := c.List(ctx, &query.Filter{Kinds: []hotline.Kind{kind}}, 10, 0); err != nil || len(v.Items) != want {
 			t.Errorf("list of %s: %+v, %v", kind, v, err)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
@@ -145,7 +145,7 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 	slices.SortStableFunc(duties, func(a, b desk.DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
 	read, causes := make([]*contentGroup, len(duties)), make([]error, len(duties))
 	g, reading := errgroup.WithContext(ctx)
-	g.SetLimit(group.ReviewWorkers)
+	g.SetLimit(query.ReviewWorkers)
 	for i := range duties {
 		g.Go(func() (err error) {
 			if read[i], err = s.readUnacknowledgedStatement(reading, &duties[i], ackNote); read[i] != nil ||
@@ -337,11 +337,11 @@ func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Con
 		return err
 	}
 
-	workers := group.ReviewWorkers
+	workers := query.ReviewWorkers
 	if signer.Offline() {
 		workers = 1 // all write envelopes into one folder
 	}
-	signed, err := group.ChangeEach(ctx, workers, b.waiting(), func(x *ack) (bool, error) {
+	signed, err := query.ChangeEach(ctx, workers, b.waiting(), func(x *ack) (bool, error) {
 		err := send(x.message)
 		// If it is not owed, another officer acknowledged the statement first.
 		if err != nil && hotline.CodeOf(err) != hotline.CodeNotOwed {

@@ -56,7 +56,7 @@
 //   - A caution before signing: a code in package review. Every desk then shows it. One that must
 //     stop a script also goes into review.Doubts.
 //   - A default: package guide, and never a command or a page.
-//   - A desk request: a method of group.Connection.
+//   - A desk request: a method of query.Connection.
 //   - A screen: its model in package view, a method in package agenda or cases that builds it, its
 //     line in parts.go, and its rendering in package terminal or console.
 //   - An act of several statements: [Session.PrepareMessages], or steps of its own if it must go on

@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 )
@@ -18,8 +17,8 @@ func (s *Session) Profile() *home.Profile {
 }
 
 // Connection returns the transport to our group.
-func (s *Session) Connection() *group.Connection {
-	return &group.Connection{Client: s.Client, Warn: s.reportNonFatalError, FindNodes: s.findNodes}
+func (s *Session) Connection() *query.Connection {
+	return &query.Connection{Client: s.Client, Warn: s.reportNonFatalError, FindNodes: s.findNodes}
 }
 
 // Log returns the part that fetches statements from our log, and verifies and opens them.

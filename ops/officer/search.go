@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/search"
 	"example.org/hotline/ops/officer/words"
 )
@@ -167,7 +167,7 @@ func (x *Searcher) capAndSaveIndex(s *Session, newRecords, minUnsavedRecords int
 
 // readPage returns one page of search records for the log indexes in [from, before), newest first.
 // It also returns the value of before for the next page, which is 0 after the last.
-func (x *Searcher) readPage(ctx context.Context, c *group.Connection, from, before uint64) ([]search.Record, uint64, error) {
+func (x *Searcher) readPage(ctx context.Context, c *query.Connection, from, before uint64) ([]search.Record, uint64, error) {
 	read := c.FetchBodies
 	if x.key == nil {
 		read = c.FetchBodiesOneByOne

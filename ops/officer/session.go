@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/ops/officer/archive"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/ceremony"
@@ -68,7 +67,7 @@ type Options struct {
 	// Dialer connects to the group. The settings replace its Proxy.
 	Dialer desk.Dialer
 	// Needs are asked for together with the documents, if the context belongs to a [desk.Act].
-	Needs needs.Needs
+	Needs query.Needs
 }
 
 // knownFile is the name of the list of verified documents in an officer's home directory.

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -134,7 +134,7 @@ func (s *Sealer) readResumableSendBatch(path string) (*sendBatch, error) {
 	if err == nil {
 		err = hotline.Unmarshal(b, batch, hotline.MaxDeskMessage)
 	}
-	if err != nil || s.Time()-batch.Issued > needs.SubmitWindow {
+	if err != nil || s.Time()-batch.Issued > query.SubmitWindow {
 		return nil, err
 	}
 	return batch, nil
@@ -174,7 +174,7 @@ func (a *sendBatch) removeExpiredFiles() (failed error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		info, err := e.Info()
-		if err == nil && info.ModTime().UnixMilli() < int64(a.Issued-needs.SubmitWindow) {
+		if err == nil && info.ModTime().UnixMilli() < int64(a.Issued-query.SubmitWindow) {
 			failed = errors.Join(failed, os.Remove(filepath.Join(dir, e.Name())))
 		}
 	}

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
@@ -294,7 +293,7 @@ func (s *Signer) sendOnce(ctx context.Context, raw []byte) (*words.Sent, error) 
 	}
 	place, err := s.sendPending(ctx, path, req, false)
 	if err != nil {
-		return nil, group.ExplainUnsupportedRequest(err)
+		return nil, query.ExplainUnsupportedRequest(err)
 	}
 	if place.ID != st.ID {
 		if _, st, err = s.Conn.Find(ctx, place.ID.String()); err != nil {

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/compose"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
@@ -47,7 +46,7 @@ func newBed(t *testing.T) *bed {
 	client, ignore := desk.Local(desk.Officer{Name: "XA-O1", Roles: hotline.Roles}, b), func(error) {}
 	t.Cleanup(client.Close)
 	b.key = all[0].Officer("O1")
-	b.Signer.Log = &query.Log{Conn: &group.Connection{Client: client, Warn: ignore}, Warn: ignore,
+	b.Signer.Log = &query.Log{Conn: &query.Connection{Client: client, Warn: ignore}, Warn: ignore,
 		Profile: home.New(&home.Settings{Party: "XA", Home: t.TempDir()}, docs, docs.Directory("XA").Officer(b.key.Public().ID()),
 			func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }, ignore)}
 	return b

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
@@ -226,7 +226,7 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *form.Form, a form
 // observation, and reads which steps are done.
 func (s *Composer) findWarningToResume(ctx context.Context, hitOrStatementID string, answers form.Answers) (*guide.Source, error) {
 	if hitOrStatementID != "" {
-		s.query.Expect(ctx, needs.Needs{Hits: true, Drafts: true, Statements: []string{hitOrStatementID}})
+		s.query.Expect(ctx, query.Needs{Hits: true, Drafts: true, Statements: []string{hitOrStatementID}})
 	}
 	src := &guide.Source{About: hitOrStatementID, Given: answers}
 	var id hotline.ID
@@ -353,9 +353,9 @@ func (s *Session) GroupTrafficByVictim(ctx context.Context, observations hotline
 }
 
 // NeedsOfWarning returns what the plan of a warning reads. about is as in [Composer.PlanWarning].
-func NeedsOfWarning(about string) needs.Needs {
+func NeedsOfWarning(about string) query.Needs {
 	// The case is left out, because it must be read after the drafts: a draft that is released in
 	// between is then found in the log.
-	return needs.Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Strict: true, Notices: true, Statements: []string{about},
+	return query.Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Strict: true, Notices: true, Statements: []string{about},
 		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
 }

@@ -238,7 +238,7 @@ var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
 		"hotline/codebook", "hotline/ready", "hotline/ready", "hotline/rota", "ops/officer/console/internal/planner",
 		"hotline/timeline", "hotline/spelling", "ops/officer/history", "ops/officer/compose", "ops/officer/review",
-		"ops/officer/compose", "ops/officer/guide", "ops/officer/compose", "ops/officer/needs",
+		"ops/officer/compose", "ops/officer/guide", "ops/officer/compose", "ops/officer/query",
 		"ops/officer/history", "ops/officer/board"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}

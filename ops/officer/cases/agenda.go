@@ -17,8 +17,8 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -372,7 +372,7 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *words.
 			}
 		}
 	}
-	var unknown needs.Needs
+	var unknown query.Needs
 	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
 		if t.Header == nil && !t.Subject.IsZero() && known[t.Subject].Header == nil && len(unknown.Statements) < maxAgendaReads {
 			unknown.Statements = append(unknown.Statements, t.Subject.String())
@@ -405,7 +405,7 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *words.
 }
 
 // NeedsOfAgenda returns the statements that [Reader.Agenda] is likely to read for a status.
-func NeedsOfAgenda(status *desk.StatusView) (n needs.Needs) {
+func NeedsOfAgenda(status *desk.StatusView) (n query.Needs) {
 	for _, it := range words.AttentionFromStatus(status).Items {
 		if it.Cause != desk.CauseDraft && history.WhoOwes(it.Duty.Class) != history.OnTheLine && !it.Duty.Subject.IsZero() &&
 			len(n.Statements) < maxAgendaReads {

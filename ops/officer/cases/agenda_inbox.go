@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
@@ -106,7 +105,7 @@ func (s *Reader) UrgentFirst(ctx context.Context, list []desk.InboxItem, limit u
 // limit that it lacks.
 func (s *Reader) moveWaitingToFront(ctx context.Context, open []desk.DutyView, list []desk.InboxItem,
 	limit uint64) ([]desk.InboxItem, error) {
-	var waiting needs.Needs
+	var waiting query.Needs
 	for i := range open[:min(uint64(len(open)), limit)] {
 		waiting.Statements = append(waiting.Statements, open[i].Subject.String())
 	}
@@ -192,7 +191,7 @@ func mayHaveWords(it *desk.InboxItem) bool {
 }
 
 // NeedsOfFirstWords returns what [Reader.AddFirstWords] reads for a page of the inbox.
-func NeedsOfFirstWords(items []desk.InboxItem) (n needs.Needs) {
+func NeedsOfFirstWords(items []desk.InboxItem) (n query.Needs) {
 	for i := range items {
 		if mayHaveWords(&items[i]) {
 			n.Statements = append(n.Statements, items[i].ID.String())

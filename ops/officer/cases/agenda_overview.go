@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -138,7 +138,7 @@ func (s *Reader) describeCall(ctx context.Context, t *words.Task) {
 // readMarkedStatements fetches the statement that each case's first mark is about. A case whose
 // statement cannot be read is listed without it.
 func (s *Reader) readMarkedStatements(ctx context.Context, list []words.MarkedCase) {
-	var n needs.Needs
+	var n query.Needs
 	for _, c := range list {
 		n.Statements = append(n.Statements, c.Marks[0].About.String())
 	}

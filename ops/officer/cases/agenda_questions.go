@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -67,7 +67,7 @@ func (s *Reader) OpenQuestions(ctx context.Context) ([]words.Task, error) {
 // Questions returns the newest questions in the log, at most limit, each with the count of its
 // positions. It skips, with a warning, those that this officer cannot read.
 func (s *Reader) Questions(ctx context.Context, limit uint64) ([]words.Counted, error) {
-	v, err := s.Conn.List(ctx, &group.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
+	v, err := s.Conn.List(ctx, &query.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -10,9 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/courier"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
@@ -237,7 +235,7 @@ func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case)
 		return nil, nil
 	}
 	since, listed := slices.Min(reported), 0
-	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(since), func(it *desk.InboxItem) (bool, error) {
+	err = s.Conn.ScanLog(ctx, *query.OnwardInquiriesSince(since), func(it *desk.InboxItem) (bool, error) {
 		listed++
 		if s.opensWithRequest(it) {
 			ids = append(ids, *it.Case)
@@ -256,7 +254,7 @@ func (s *Reader) readUnlessKept(ctx context.Context, index *Index, ids []hotline
 		}
 	}
 	g, reading := errgroup.WithContext(ctx)
-	g.SetLimit(group.ReadsAtOnce)
+	g.SetLimit(query.ReadsAtOnce)
 	for n, id := range ids {
 		if list[n] != nil {
 			continue

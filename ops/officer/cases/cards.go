@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -49,7 +49,7 @@ func (s *Reader) restOfCards(ctx context.Context, read []*history.Case) (ids, ro
 	}
 	var others []desk.InboxItem
 	listed, isCut := 0, false
-	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(from), func(it *desk.InboxItem) (bool, error) {
+	err = s.Conn.ScanLog(ctx, *query.OnwardInquiriesSince(from), func(it *desk.InboxItem) (bool, error) {
 		if it.Time < from {
 			return false, nil
 		}

@@ -11,9 +11,8 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -23,8 +22,8 @@ import (
 func (s *Reader) readConversation(ctx context.Context, file *CaseFile, past *history.Case,
 	skip int) (words.Conversation, error) {
 	end := len(file.Entries) - min(max(skip, 0), max(len(file.Entries)-1, 0))
-	start := max(0, end-needs.ConversationPage)
-	c := words.Conversation{Size: needs.ConversationPage, Older: start, Newer: len(file.Entries) - end,
+	start := max(0, end-query.ConversationPage)
+	c := words.Conversation{Size: query.ConversationPage, Older: start, Newer: len(file.Entries) - end,
 		Incomplete: !file.Complete}
 	entries, err := s.readAndLinkEntries(ctx, file, past, file.Entries[start:end])
 	c.Entries, c.Incomplete = entries, c.Incomplete || len(entries) < end-start
@@ -37,7 +36,7 @@ func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, past *h
 	indexed []CaseEntry) ([]*words.Entry, error) {
 	list := make([]*words.Entry, len(indexed))
 	g, reading := errgroup.WithContext(ctx)
-	g.SetLimit(group.ReadsAtOnce)
+	g.SetLimit(query.ReadsAtOnce)
 	for n := 0; n < len(indexed) && reading.Err() == nil; n++ {
 		// Read gives a position the words of its option.
 		if e := past.Find(indexed[n].ID); e != nil && e.Statement != nil && history.Decides(e.Kind) {

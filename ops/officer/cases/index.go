@@ -10,9 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -134,7 +133,7 @@ const maxCaseEntries = 250_000
 
 // Read indexes new statements, then one page of older ones, so that the newest cases appear at
 // once. Call it until done is true.
-func (c *Index) Read(ctx context.Context, conn *group.Connection, now hotline.Time) (done bool, err error) {
+func (c *Index) Read(ctx context.Context, conn *query.Connection, now hotline.Time) (done bool, err error) {
 	c.mu.Lock()
 	from, until := c.from, c.until
 	c.mu.Unlock()
@@ -154,7 +153,7 @@ func (c *Index) Read(ctx context.Context, conn *group.Connection, now hotline.Ti
 }
 
 // indexNewStatements indexes the statements that were logged since the last call of Read.
-func (c *Index) indexNewStatements(ctx context.Context, conn *group.Connection) error {
+func (c *Index) indexNewStatements(ctx context.Context, conn *query.Connection) error {
 	c.mu.Lock()
 	until := c.until
 	c.mu.Unlock()
@@ -164,7 +163,7 @@ func (c *Index) indexNewStatements(ctx context.Context, conn *group.Connection) 
 
 // indexCase indexes one case at once, so that an old case opens before Read has reached it. It does
 // nothing if the node is too old to list a single case.
-func (c *Index) indexCase(ctx context.Context, conn *group.Connection, id hotline.CaseID) error {
+func (c *Index) indexCase(ctx context.Context, conn *query.Connection, id hotline.CaseID) error {
 	r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Case: &id}
 	for c.statementCount() < maxCaseEntries {
 		v, err := conn.FetchInboxPage(ctx, r)
@@ -195,13 +194,13 @@ type logRange struct{ from, until uint64 }
 
 // indexStatementsBackwards indexes statements backwards, from log index before (0 for the end of
 // the log) until it passes index downTo. If downTo is 0, it reads one page.
-func (c *Index) indexStatementsBackwards(ctx context.Context, conn *group.Connection, before,
+func (c *Index) indexStatementsBackwards(ctx context.Context, conn *query.Connection, before,
 	downTo uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
-		r := needs.IndexRequest(hotline.MaxDeskInbox, read.from)
+		r := query.IndexRequest(hotline.MaxDeskInbox, read.from)
 		if read.from == 0 && downTo > 0 {
-			r.Limit = needs.NewStatementsPage
+			r.Limit = query.NewStatementsPage
 		}
 		v, err := conn.FetchInboxPage(ctx, r)
 		if err != nil {
@@ -410,16 +409,16 @@ func (c *Index) isOpen(f *CaseFile, v casefile.Viewpoint, owed []desk.DutyView) 
 }
 
 // Needs returns what a case's page reads, as far as the index can tell.
-func (c *Index) Needs(id hotline.CaseID, self hotline.Party) needs.Needs {
+func (c *Index) Needs(id hotline.CaseID, self hotline.Party) query.Needs {
 	entries, retracted := c.File(id).Entries, false
 	for _, e := range entries {
 		if e.Kind == hotline.KindInquiry && e.from != self {
-			return needs.NeedsOfCase(id, e.Time)
+			return query.NeedsOfCase(id, e.Time)
 		}
 		retracted = retracted || e.Kind == hotline.KindRetract && e.from == id.Party
 	}
 	if retracted && id.Party != self {
-		return needs.NeedsOfCorrectedCase(id, entries[0].Time)
+		return query.NeedsOfCorrectedCase(id, entries[0].Time)
 	}
-	return needs.NeedsOfCase(id, 0)
+	return query.NeedsOfCase(id, 0)
 }

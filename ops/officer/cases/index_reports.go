@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
 )
 
 // The index knows only headers, but two kinds of report say in their body whether an attack has
@@ -29,7 +29,7 @@ func (c *Index) queueReport(it *desk.InboxItem) {
 	}
 }
 
-func (c *Index) openReports(ctx context.Context, conn *group.Connection, now hotline.Time) {
+func (c *Index) openReports(ctx context.Context, conn *query.Connection, now hotline.Time) {
 	c.mu.Lock()
 	// Skip the final reports of cases that have long been silent. Those cases no longer count as
 	// open anyway, and fetching each report would slow every start.

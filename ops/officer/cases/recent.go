@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -41,7 +41,7 @@ type Recent struct {
 // IndexSince returns an index of only the statements since a time, and whether it has them all.
 func (s *Reader) IndexSince(ctx context.Context, since hotline.Time) (index *Index, complete bool) {
 	index = new(Index)
-	listed, err := s.Conn.List(ctx, &group.Filter{Since: since}, maxReportListed, 0)
+	listed, err := s.Conn.List(ctx, &query.Filter{Since: since}, maxReportListed, 0)
 	if err != nil {
 		return index, false
 	}

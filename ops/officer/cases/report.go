@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
@@ -183,7 +182,7 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 	if err != nil {
 		return nil, err
 	}
-	listed, err := s.Conn.List(ctx, &group.Filter{Since: since}, maxReportListed, 0)
+	listed, err := s.Conn.List(ctx, &query.Filter{Since: since}, maxReportListed, 0)
 	if err != nil {
 		return nil, err
 	}

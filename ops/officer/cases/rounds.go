@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/query"
 )
 
 // This file finds the cases that other rounds of a flood have opened.
@@ -45,7 +45,7 @@ func (s *Reader) casesOnTopics(ctx context.Context, listed []desk.InboxItem, top
 	}
 	requests := make([]*history.Entry, len(acts))
 	var g errgroup.Group
-	g.SetLimit(group.ReadsAtOnce)
+	g.SetLimit(query.ReadsAtOnce)
 	for n, act := range acts {
 		g.Go(func() (err error) {
 			requests[n], err = s.Entry(ctx, act[0].ID.String())

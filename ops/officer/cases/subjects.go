@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
@@ -141,14 +140,14 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *form.Form, duti
 			return left > 0, nil
 		})
 	}
-	if err := walk(group.KindsAllowedInCase(), recent); err != nil {
+	if err := walk(query.KindsAllowedInCase(), recent); err != nil {
 		return nil, false, err
 	}
 	var since hotline.Time
 	if truncated {
 		err = walk(casefile.KindsFor(kinds...), recent)
 	} else if since, err = s.oldestCaseTime(ctx, live, recent); err == nil && since < recent {
-		err = walk(group.KindsAllowedInCase(), since)
+		err = walk(query.KindsAllowedInCase(), since)
 	}
 	// Only now are all retractions known: one may have overtaken its statement.
 	list = slices.DeleteFunc(list, history.FilesOf(all...).Retracted)
@@ -157,7 +156,7 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *form.Form, duti
 
 // referableKinds returns the kinds of statement that CanReferTo can accept.
 func referableKinds(f *form.Form) []hotline.Kind {
-	return slices.DeleteFunc(group.KindsAllowedInCase(), func(k hotline.Kind) bool {
+	return slices.DeleteFunc(query.KindsAllowedInCase(), func(k hotline.Kind) bool {
 		it := &desk.InboxItem{Kind: k, Case: new(hotline.CaseID), To: make([]hotline.Party, hotline.MaxAddressees)}
 		if k == hotline.KindAssessment {
 			it.Verdict = hotline.Notifiable

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -226,7 +226,7 @@ func TestLongCaseCountsEveryPosition(t *testing.T) {
 	question := in(hotline.KindQuestion, opening, asks, "A1")
 	b.Group.Take(opening)
 	b.Group.Take(in(hotline.KindPosition, opening, &hotline.Position{Choice: 1, Confidence: 3}, "A1", hotlinetest.Re(question.ID)))
-	for range needs.ConversationPage - 1 {
+	for range query.ConversationPage - 1 {
 		b.Group.Take(in(hotline.KindText, opening, &hotline.Note{Text: "More."}, "L1"))
 	}
 	b.Group.Take(question) // arrives by another route

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -264,7 +264,7 @@ func (m *meeting) wantNoRefusal(act string, page element) {
 }
 
 func (m *meeting) logOf(party string) []desk.InboxItem {
-	v, err := m.desks[party+"-L1"].session().Connection().List(m.Context(), &group.Filter{}, 10_000, 0)
+	v, err := m.desks[party+"-L1"].session().Connection().List(m.Context(), &query.Filter{}, 10_000, 0)
 	m.must(err)
 	return v.Items
 }

@@ -5,7 +5,7 @@ import (
 
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // fetchAhead asks in one round trip for what a view is about to read, and for a newer status if the
@@ -22,7 +22,7 @@ func (c *Console) fetchAhead(r *web.Request) {
 }
 
 // needsOfRequest returns what the view of a request reads first.
-func needsOfRequest(r *web.Request, i *session.Session) needs.Needs {
+func needsOfRequest(r *web.Request, i *session.Session) query.Needs {
 	id := r.PathValue("id")
 	switch r.Pattern {
 	case "GET /case/{instrument}/{party}/{id}":
@@ -30,9 +30,9 @@ func needsOfRequest(r *web.Request, i *session.Session) needs.Needs {
 			return i.Cases.Needs(in, i.Party())
 		}
 	case "GET /statement/{instrument}/{id}", "GET /export/{instrument}/{id}/{format}":
-		return needs.Needs{Cases: []string{id}, Origins: strings.HasPrefix(r.Pattern, "GET /export")}
+		return query.Needs{Cases: []string{id}, Origins: strings.HasPrefix(r.Pattern, "GET /export")}
 	case "GET /acknowledge/{instrument}/{id}":
-		return needs.Needs{Status: true, Statements: []string{id}}
+		return query.Needs{Status: true, Statements: []string{id}}
 	}
-	return needs.Needs{}
+	return query.Needs{}
 }

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/enclosed"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
@@ -151,7 +150,7 @@ func (s *Courier) submitEnvelopes(ctx context.Context, opened []*envelopeSource)
 				continue
 			}
 			r := &desk.Request{Incoming: &desk.IncomingRequest{Envelope: list[f.at]}}
-			f.view, f.err = group.SendRequest(ctx, s.Conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
+			f.view, f.err = query.SendRequest(ctx, s.Conn, r, func(r *desk.Reply) *desk.IncomingView { return r.Incoming })
 			if err := f.err; err != nil && !desk.Decided(err) && hotline.CodeOf(err) != hotline.CodeBusy {
 				return explainEnvelopeFailure(err)
 			}

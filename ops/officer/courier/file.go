@@ -23,9 +23,9 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -60,7 +60,7 @@ func (s *Courier) SendFile(ctx context.Context, m *compose.Message) error {
 
 // SendList seals a list of sources, gives it to the group, and returns what a statement says of it.
 // The list is never on this machine's disk.
-func SendList(ctx context.Context, conn *group.Connection, text []byte) (*hotline.File, error) {
+func SendList(ctx context.Context, conn *query.Connection, text []byte) (*hotline.File, error) {
 	key, err := seal.NewFileKey()
 	if err != nil {
 		return nil, err

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -142,8 +141,8 @@ func findOtherAttacks(ctx context.Context, log *query.Log, m matter, states []ho
 
 // findCases returns for each state the case of our newest request that matches, and stands.
 func findCases(ctx context.Context, log *query.Log, matches func(*hotline.Header, hotline.Body) bool) (map[hotline.Party]*earlierCase, error) {
-	recent := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: max(0, log.Time()-needs.RecentSpan)}
-	requests, err := query.OpenNewest(ctx, log, needs.GatherRequest(recent, desk.OnlyOurs, maxEarlierRequests))
+	recent := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: max(0, log.Time()-query.RecentSpan)}
+	requests, err := query.OpenNewest(ctx, log, query.GatherRequest(recent, desk.OnlyOurs, maxEarlierRequests))
 	if err != nil {
 		return nil, err
 	}

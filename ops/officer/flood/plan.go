@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
@@ -60,7 +59,7 @@ type item struct {
 // newPlan also returns the context in which to review the plan.
 func newPlan(ctx context.Context, s *officer.Session, f *words.Formatter) (_ context.Context, p *Plan, err error) {
 	p = &Plan{session: s, log: s.Log(), format: f, made: s.Now()}
-	p.log.Expect(ctx, needs.Needs{Status: true, Drafts: true, Networks: true})
+	p.log.Expect(ctx, query.Needs{Status: true, Drafts: true, Networks: true})
 	if ctx, p.snapshot, err = query.TakeSnapshot(ctx, p.log); err != nil {
 		return nil, nil, err
 	}
@@ -203,7 +202,7 @@ func currentVersion(c *history.Case, id hotline.ID) *hotline.Statement {
 func (p *Plan) review(ctx context.Context, to []hotline.Party) error {
 	// All statements of an act have one time, by which desks know that they belong together. A
 	// draft lasts a day from that time.
-	if now := p.log.Time(); now-p.act.Issued > needs.SubmitWindow/2 {
+	if now := p.log.Time(); now-p.act.Issued > query.SubmitWindow/2 {
 		p.act.Issued = now
 	}
 	dated := *p.session

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
@@ -119,9 +118,9 @@ func FindRelease(ctx context.Context, s *officer.Session, f *words.Formatter, id
 	if len(drafts) == 0 {
 		return nil, err
 	}
-	log.Expect(ctx, needs.Needs{Status: true, Networks: true})
+	log.Expect(ctx, query.Needs{Status: true, Networks: true})
 	for _, d := range drafts {
-		log.Expect(ctx, needs.NeedsToSign(&d.Statement.Header, d.Body))
+		log.Expect(ctx, query.NeedsToSign(&d.Statement.Header, d.Body))
 	}
 	if ctx, _, err = query.TakeSnapshot(ctx, log); err != nil {
 		return nil, err

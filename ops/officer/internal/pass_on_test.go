@@ -15,11 +15,9 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/sensor"
 	"example.org/hotline/testnet/desktest"
@@ -202,13 +200,13 @@ func TestPassOnFetchesAhead(t *testing.T) {
 			if r.Gather != nil {
 				list = r.Gather.Inbox
 			}
-			if list != nil && list.Since < hotlinetest.Epoch-needs.RecentSpan/2 {
+			if list != nil && list.Since < hotlinetest.Epoch-query.RecentSpan/2 {
 				looksBack.Store(true)
 			}
 			return d.Handle(ctx, desk.Officer{}, r, send)
 		}))
 		ignore := func(error) {}
-		g := query.Gatherer{Log: &query.Log{Profile: profileOf(s), Conn: &group.Connection{Client: s.Client, Warn: ignore}, Warn: ignore}}
+		g := query.Gatherer{Log: &query.Log{Profile: profileOf(s), Conn: &query.Connection{Client: s.Client, Warn: ignore}, Warn: ignore}}
 		ctx, act := desk.BeginAct(t.Context())
 		defer act.End()
 		_, _, err := g.FindCaseDetection(ctx, asked.ID.String(), nil)

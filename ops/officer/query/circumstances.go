@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 )
 
 // Circumstances fetches, in one round trip, what the advice before signing reads. It never fails,
@@ -23,7 +22,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 	c, rules := known.Case, h.Kind.Rules()
 	urgent := (h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate) && rules.Delivered && !s.Offline()
 	hasVictims := (h.Kind == hotline.KindAlert || len(h.Notify) > 0) && c.Traffic.HasTargets()
-	n := needs.NeedsToFindRepetition(h)
+	n := NeedsToFindRepetition(h)
 	n.Status, n.Drafts, n.Networks = urgent, n.Drafts || hasVictims, hasVictims && known.Owners == nil
 	s.Expect(ctx, n)
 
@@ -54,7 +53,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 
 // EarlierReports returns those circumstances that show whether an event was reported before.
 func (s *Gatherer) EarlierReports(ctx context.Context, h *hotline.Header) (x history.Circumstances) {
-	n := needs.NeedsToFindRepetition(h)
+	n := NeedsToFindRepetition(h)
 	if n.Recent == nil {
 		return x
 	}
@@ -64,7 +63,7 @@ func (s *Gatherer) EarlierReports(ctx context.Context, h *hotline.Header) (x his
 	defer cancel()
 	s.Expect(ctx, n)
 	x.Drafts, _ = s.Drafts(ctx)
-	x.Reported, _ = OpenNewest(ctx, s.Log, needs.OursRequest(h.Kind, s.Time()-needs.RepeatSpan))
+	x.Reported, _ = OpenNewest(ctx, s.Log, OursRequest(h.Kind, s.Time()-RepeatSpan))
 	return x
 }
 
@@ -81,7 +80,7 @@ func (s *Gatherer) linesDown(ctx context.Context) (parties []hotline.Party) {
 	return parties
 }
 
-// OpenNewest returns the accepted statements that a request of [needs.GatherRequest] names, the newest
+// OpenNewest returns the accepted statements that a request of [GatherRequest] names, the newest
 // first. After an error it may lack some, or their bodies.
 func OpenNewest(ctx context.Context, s *Log, r *desk.Request) (entries []*history.Entry, err error) {
 	ctx, act := desk.BeginAct(ctx)

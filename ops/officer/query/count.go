@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
 )
 
 // CountQuestion finds a question and counts the positions on it.
@@ -30,7 +29,7 @@ func (s *Log) CountQuestion(ctx context.Context,
 	}
 	about := []hotline.ID{st.ID}
 	// A position may arrive before its question, because the two come from different parties.
-	since := min(st.Header.Issued, v.Item.Time) - needs.SubmitWindow
+	since := min(st.Header.Issued, v.Item.Time) - SubmitWindow
 	kinds := casefile.KindsFor(hotline.KindPosition)
 	if s.Convention().Suite >= hotline.Suite3 { // older nodes don't know these kinds
 		kinds = append(kinds, hotline.KindQuietPosition, hotline.KindTally)

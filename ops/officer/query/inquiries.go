@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -109,7 +108,7 @@ func (s *Log) findOnwardInquiries(ctx context.Context, received ...*desk.InboxIt
 		isReceived[it.ID] = true
 	}
 	var all []desk.InboxItem
-	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(since), func(it *desk.InboxItem) (more bool, err error) {
+	err = s.Conn.ScanLog(ctx, *OnwardInquiriesSince(since), func(it *desk.InboxItem) (more bool, err error) {
 		all = append(all, *it)
 		if it.From == s.Party() && it.Re != nil && isReceived[*it.Re] && it.Case != nil && it.Case.ID == it.ID {
 			list = append(list, *it)
@@ -178,7 +177,7 @@ func findAdopted(ctx context.Context, s *Log, c *history.Case) (inquiry *desk.In
 	if c.Adopts() == "" {
 		return nil, false, nil
 	}
-	r, corrected := needs.OnwardInquiriesSince(hotline.Time(c.Hit.First)), map[hotline.CaseID]bool{}
+	r, corrected := OnwardInquiriesSince(hotline.Time(c.Hit.First)), map[hotline.CaseID]bool{}
 	err = s.Conn.ScanLog(ctx, *r, func(it *desk.InboxItem) (bool, error) {
 		switch {
 		case it.Case == nil:
@@ -205,7 +204,7 @@ func (s *Log) AddOrigins(ctx context.Context, c *history.Case) error {
 	if origin == nil {
 		return addAdoptedCase(ctx, s, c, false)
 	}
-	s.Expect(ctx, needs.Needs{Cases: []string{origin.String()}})
+	s.Expect(ctx, Needs{Cases: []string{origin.String()}})
 	q, err := s.ReadInquiry(ctx, *origin)
 	if err == nil {
 		c.Origins = []*history.Case{q.Case}
@@ -226,7 +225,7 @@ func addOurInquiries(ctx context.Context, s *Log, c *history.Case) error {
 		return nil
 	}
 	first := c.Entries[0]
-	r := needs.OnwardInquiriesSince(max(0, first.Time-needs.RecentSpan))
+	r := OnwardInquiriesSince(max(0, first.Time-RecentSpan))
 	var all []desk.InboxItem
 	var asked []*history.Entry
 	err := s.Conn.ScanLog(ctx, *r, func(it *desk.InboxItem) (bool, error) {

@@ -16,10 +16,8 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -27,7 +25,7 @@ import (
 // [Log.RepeatSuspensions] changes anything there.
 type Log struct {
 	home.Profile
-	Conn *group.Connection
+	Conn *Connection
 	Warn func(error) // reports a problem that does not stop the operation, and ignores nil
 	// Register is shared by the list of open business and the reviews. It may be nil.
 	Register *Register
@@ -113,7 +111,7 @@ func (s *Log) FindCase(ctx context.Context, name string) (*hotline.Statement, *h
 // nil.
 func (s *Log) newestInCase(ctx context.Context, caseIDPrefix string) (*hotline.Statement, error) {
 	var newest desk.InboxItem
-	err := s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: group.KindsAllowedInCase(), InCases: true},
+	err := s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: KindsAllowedInCase(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
 			switch {
 			case it.Case == nil || !strings.HasPrefix(it.Case.ID.String(), caseIDPrefix):
@@ -230,8 +228,8 @@ const AdvisoryTimeout = 3 * time.Second
 
 // Expect asks the group for all that n names, without waiting for the answers. It does nothing
 // unless ctx belongs to a [desk.Act].
-func (s *Log) Expect(ctx context.Context, n needs.Needs) {
-	requests := needs.RequestsFor(n, s.Time())
+func (s *Log) Expect(ctx context.Context, n Needs) {
+	requests := RequestsFor(n, s.Time())
 	if n.Notices {
 		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())})
 	}
@@ -243,7 +241,7 @@ func (s *Log) Expect(ctx context.Context, n needs.Needs) {
 
 // ExpectListed asks for the statements that MarkRetracted and AddTitles read for a list.
 func (s *Log) ExpectListed(ctx context.Context, items []*desk.InboxItem) {
-	var n needs.Needs
+	var n Needs
 	for _, it := range items {
 		if it.Direction == desk.Received && form.MayBeRetracted(it) ||
 			s.Convention().Suite >= hotline.Suite3 && it.Code == "" && MayHaveTitle(it.Kind) {
@@ -319,7 +317,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	} else {
 		// This reaches far enough back unless a statement was on its way for over an hour.
 		request.Since = max(0, since-2*clockMargin)
-		s.Conn.Client.Expect(ctx, needs.GatherRequest(request, 0, uint64(len(items))))
+		s.Conn.Client.Expect(ctx, GatherRequest(request, 0, uint64(len(items))))
 	}
 	for _, it := range items {
 		if it.Direction != desk.Received {
@@ -336,9 +334,9 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	request.Since = since
 	seen := 0
 	err := s.Conn.ScanLog(ctx, request, func(by *desk.InboxItem) (bool, error) {
-		if seen++; seen == group.SearchDepth {
+		if seen++; seen == SearchDepth {
 			return false, fault.Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
-				"retraction-unsearched", "most", group.SearchDepth)
+				"retraction-unsearched", "most", SearchDepth)
 		}
 		found := history.FilesOf(*by)
 		for _, it := range items {

@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/party/ceremony"
@@ -45,7 +44,7 @@ func newMemoryLog(t *testing.T) *memoryLog {
 	self, warn := &hotline.Officer{Name: "XA-O1", Roles: hotline.Roles}, func(error) {}
 	now := func() time.Time { return time.UnixMilli(int64(epoch)).Add(time.Hour) }
 	l.Log = &query.Log{Profile: home.New(&home.Settings{Party: "XA"}, docs, self, now, warn), Warn: warn,
-		Conn: &group.Connection{Client: desk.Local(desk.Officer{Name: self.Name, Roles: self.Roles}, l), Warn: warn}}
+		Conn: &query.Connection{Client: desk.Local(desk.Officer{Name: self.Name, Roles: self.Roles}, l), Warn: warn}}
 	return l
 }
 

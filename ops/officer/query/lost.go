@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/kept"
@@ -212,7 +211,7 @@ func (s *Log) confirmMissing(ctx context.Context, missing []*kept.Record) (err e
 		}
 	}
 
-	_, err = group.ChangeEach(ctx, group.ReviewWorkers, missing, func(r *kept.Record) (bool, error) {
+	_, err = ChangeEach(ctx, ReviewWorkers, missing, func(r *kept.Record) (bool, error) {
 		if waitsAmong(drafts, r) {
 			return true, nil
 		}

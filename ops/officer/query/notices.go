@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 )
 
 type wholeListKey struct{}
@@ -21,7 +20,7 @@ func WithWholeList(ctx context.Context, rows []hotline.TrafficRow) context.Conte
 
 // AnnouncedIn is [Announced] for the traffic that a new statement calls an attack.
 func AnnouncedIn(ctx context.Context, s *Log, h *hotline.Header, body hotline.Body, owners *history.Owners) history.Announced {
-	if body == nil || !slices.Contains(needs.AccusingKinds, h.Kind) {
+	if body == nil || !slices.Contains(AccusingKinds, h.Kind) {
 		return history.Announced{}
 	}
 	sample := history.TrafficOf(body)

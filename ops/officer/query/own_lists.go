@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -19,7 +18,7 @@ const mostOwnLists = 8
 func (s *Log) OurLists(ctx context.Context, k hotline.Kind) (lists []history.SentList, err error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	request := needs.OurListsRequest(k)
+	request := OurListsRequest(k)
 	s.Conn.Client.Expect(ctx, request)
 
 	isWhole := true

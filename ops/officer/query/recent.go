@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -215,7 +214,7 @@ func OwnersBefore(ctx context.Context, s *Log, index uint64, parties ...hotline.
 	defer act.End()
 	if parties == nil {
 		all := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindNetworks}, Before: index}
-		s.Conn.Client.Expect(ctx, needs.GatherRequest(all, desk.OnlyLatest, 0))
+		s.Conn.Client.Expect(ctx, GatherRequest(all, desk.OnlyLatest, 0))
 	}
 	lists, unread, err := networkLists(ctx, s, selection{kind: hotline.KindNetworks, before: index, from: parties})
 	if err != nil {

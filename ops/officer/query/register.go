@@ -9,9 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 )
 
 // MostPerParty is how many statements of one party and kind a [Register] opens. The limit is for
@@ -54,7 +52,7 @@ func (s *Log) firstPage() desk.InboxRequest {
 	isUnknown := func(k hotline.Kind) bool { return k.Rules().Suite > s.Convention().Suite }
 	request := desk.InboxRequest{Kinds: slices.DeleteFunc(slices.Clone(registeredKinds), isUnknown), Limit: hotline.MaxDeskInbox}
 	if s.Register != nil && s.Register.isRead.Load() {
-		request.Limit = needs.NewStatementsPage
+		request.Limit = NewStatementsPage
 	}
 	return request
 }
@@ -115,7 +113,7 @@ func (r *Register) reset(kinds []hotline.Kind) {
 }
 
 // pass reads a part of what is not registered yet, and reports whether that was all.
-func (r *Register) pass(ctx context.Context, conn *group.Connection, request desk.InboxRequest) (isCurrent bool, err error) {
+func (r *Register) pass(ctx context.Context, conn *Connection, request desk.InboxRequest) (isCurrent bool, err error) {
 	request.Before = r.before
 	seen, metLast := 0, false
 	err = conn.ScanLog(ctx, request, func(it *desk.InboxItem) (bool, error) {
@@ -126,10 +124,10 @@ func (r *Register) pass(ctx context.Context, conn *group.Connection, request des
 		r.first, r.before = cmp.Or(r.first, new(*it)), it.Index
 		r.add(it)
 		seen++
-		return seen < group.SearchDepth, nil
+		return seen < SearchDepth, nil
 	})
 	switch {
-	case err != nil || seen == group.SearchDepth:
+	case err != nil || seen == SearchDepth:
 		return false, err
 	case r.last != nil && !metLast: // our party has recovered into a new log
 		r.reset(r.kinds)
@@ -157,7 +155,7 @@ func (r *Register) add(it *desk.InboxItem) {
 func (s *Log) openRegistered(ctx context.Context, entries []*history.Entry) error {
 	closed := slices.DeleteFunc(slices.Clone(entries), func(e *history.Entry) bool { return e.Body != nil })
 	for part := range slices.Chunk(closed, MostPerParty) {
-		var n needs.Needs
+		var n Needs
 		for _, e := range part {
 			n.Statements = append(n.Statements, e.ID.String())
 		}

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/glean"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 )
 
 // mostStrictPerParty limits the strict statements of one party that a check reads. The limit is for
@@ -33,7 +32,7 @@ func (s *Log) ReadStrict(ctx context.Context) StrictStatements {
 func (s *Log) readStrict(ctx context.Context) StrictStatements {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	r := needs.StrictRequest(s.Time())
+	r := StrictRequest(s.Time())
 	entries, isCut, err := s.openNewestOfEachParty(ctx, r)
 	if err != nil && fault.Explain(err).Code == string(hotline.CodeVersion) {
 		r.Gather.Inbox.Strict = false // a node of 0.13 cannot choose by the label

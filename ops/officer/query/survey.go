@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -116,10 +115,10 @@ func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 	defer act.End()
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
-	seen := needs.OursRequest(hotline.KindDetection, s.Time()-needs.RecentSpan)
-	newest := needs.QuotableRequest(s.Time())
+	seen := OursRequest(hotline.KindDetection, s.Time()-RecentSpan)
+	newest := QuotableRequest(s.Time())
 	s.Conn.Client.Expect(ctx, seen, newest)
-	s.Expect(ctx, needs.Needs{Hits: s.MayTriage()})
+	s.Expect(ctx, Needs{Hits: s.MayTriage()})
 	var err error
 	if c := known.Case; c.Adopts() != "" && c.Origins == nil {
 		err = addAdoptedCase(ctx, s.Log, c, true)
@@ -146,7 +145,7 @@ func (s *Gatherer) SurveyEarlier(ctx context.Context, known *history.Known, k ho
 	defer cancel()
 
 	inOrder := slices.SortedFunc(slices.Values(strict), func(a, b *history.Entry) int { return cmp.Compare(a.Index, b.Index) })
-	r := needs.QuotableRequest(inOrder[0].Time)
+	r := QuotableRequest(inOrder[0].Time)
 	r.Gather.Inbox.Before = inOrder[len(inOrder)-1].Index
 	entries, _, _ := s.openNewestOfEachParty(ctx, r)
 
@@ -210,9 +209,9 @@ const (
 // party has more than most.
 func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, received bool,
 	most int) (list []*history.Case, isCut bool, err error) {
-	r := desk.InboxRequest{Since: max(0, s.Time()-needs.RecentSpan), Kinds: []hotline.Kind{hotline.KindDetection,
+	r := desk.InboxRequest{Since: max(0, s.Time()-RecentSpan), Kinds: []hotline.Kind{hotline.KindDetection,
 		hotline.KindAssessment, hotline.KindAlert, hotline.KindSupplement, hotline.KindInquiry}}
-	s.Conn.Client.Expect(ctx, needs.GatherRequest(r, desk.OnlyOurs, fewRecentStatements))
+	s.Conn.Client.Expect(ctx, GatherRequest(r, desk.OnlyOurs, fewRecentStatements))
 	var entries []*history.Entry
 	counts := map[hotline.Party]int{}
 	err = s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {

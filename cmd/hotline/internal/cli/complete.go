@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/group"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 )
 
 // completionTime is the timeout of a shell completion. It is short because the shell blocks on it.
@@ -115,7 +115,7 @@ func (a *App) NewIDCompleter(ids func(context.Context,
 
 // NewestIDs offers the short ids of the newest statements as shell completions.
 func NewestIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
-	v, err := s.Connection().List(ctx, new(group.Filter), MaxMenuItems, 0)
+	v, err := s.Connection().List(ctx, new(query.Filter), MaxMenuItems, 0)
 	if err != nil {
 		return nil, err
 	}

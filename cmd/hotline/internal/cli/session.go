@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 )
@@ -43,7 +42,7 @@ func (a *App) WithSession(run sessionFunc) func(*cobra.Command, []string) error 
 
 // WithAct is WithSession for a command that asks for all its needs in one round trip, and for
 // nothing twice. It must not wait for a change in the group. If needs is nil, nothing is kept.
-func (a *App) WithAct(needs func(args []string) needs.Needs, run sessionFunc) func(*cobra.Command, []string) error {
+func (a *App) WithAct(needs func(args []string) query.Needs, run sessionFunc) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := InterruptibleContext(cmd)
 		defer stop()

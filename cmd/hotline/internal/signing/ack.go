@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -60,8 +60,8 @@ func newAckCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&wholeCase, "case", false, "review and acknowledge all waiting statements in the case of ID")
 	a.AddAllowFlag(cmd)
 	cmd.ValidArgsFunction = a.NewIDCompleter(unacknowledgedIDs)
-	needs := func(args []string) needs.Needs {
-		return needs.Needs{Status: true, Attention: len(args) == 0 || wholeCase, Statements: args}
+	needs := func(args []string) query.Needs {
+		return query.Needs{Status: true, Attention: len(args) == 0 || wholeCase, Statements: args}
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if wholeCase {

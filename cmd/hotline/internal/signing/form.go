@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // newFormCmds returns a command for each kind of statement that officers compose. Kinds that are
@@ -97,7 +97,7 @@ func newFormCmd(a *cli.App, verb string, f *form.Form) *cobra.Command {
 		}
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) needs.Needs { return needs.NeedsOfForm(f, strings.Join(args, ""), answers) }
+	needs := func(args []string) query.Needs { return query.NeedsOfForm(f, strings.Join(args, ""), answers) }
 	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		return sendOrPrompt(ctx, s, f, strings.Join(args, ""), answers, file == "" && a.IsInteractive())
 	})

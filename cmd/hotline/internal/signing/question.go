@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/group"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -106,7 +106,7 @@ const maxQuestionsListed = 30
 
 // warnIfListTruncated tells the officer if the list of questions was truncated.
 func warnIfListTruncated(ctx context.Context, s *cli.Session) error {
-	v, err := s.Connection().List(ctx, &group.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}},
+	v, err := s.Connection().List(ctx, &query.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}},
 		maxQuestionsListed, 0)
 	if err == nil && v.More {
 		p := s.NewPrinter(s.Err)

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -44,7 +44,7 @@ func newReleaseCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask; a doubt then stops the release, unless --despite names its code")
 	a.AddAllowFlag(cmd)
 	cmd.ValidArgsFunction = a.NewIDCompleter(draftIDs)
-	needs := func([]string) needs.Needs { return needs.Needs{Drafts: true} }
+	needs := func([]string) query.Needs { return query.Needs{Drafts: true} }
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		id := strings.Join(args, "")
 		if id == "" && a.IsInteractive() {
@@ -92,7 +92,7 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*history.Draf
 func releaseDrafts(ctx context.Context, s *cli.Session, list []*history.Draft, yes bool) error {
 	expect := func() {
 		for _, d := range list {
-			needs := needs.NeedsToSign(&d.Statement.Header, d.Body)
+			needs := query.NeedsToSign(&d.Statement.Header, d.Body)
 			needs.NewestNotes = d.Statement.Header.Kind == hotline.KindHandover
 			s.Reader().Expect(ctx, needs)
 		}

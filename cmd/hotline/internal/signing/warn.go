@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -55,7 +55,7 @@ func newWarnCmd(a *cli.App) *cobra.Command {
 		answers = answersFromFlags(cmd)
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) needs.Needs { return officer.NeedsOfWarning(strings.Join(args, "")) }
+	needs := func(args []string) query.Needs { return officer.NeedsOfWarning(strings.Join(args, "")) }
 	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
 			return err

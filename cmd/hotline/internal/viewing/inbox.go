@@ -15,8 +15,7 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/group"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -31,7 +30,7 @@ type inboxFlags struct {
 func newInboxCmd(a *cli.App) *cobra.Command {
 	var limit, before uint64
 	var by inboxFlags
-	var filter *group.Filter // nil matches every statement
+	var filter *query.Filter // nil matches every statement
 	cmd := &cobra.Command{
 		Use:   "inbox",
 		Short: "List statements: those that wait by urgency, then the newest",
@@ -55,9 +54,9 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		}
 		return err
 	}
-	needs := func([]string) needs.Needs {
+	needs := func([]string) query.Needs {
 		first := before == 0 && !a.JSON
-		n := needs.Needs{Attention: first, Drafts: first}
+		n := query.Needs{Attention: first, Drafts: first}
 		if first && !by.narrow() && !by.lineTests {
 			n.Inbox = limit
 		}
@@ -70,7 +69,7 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 }
 
 // printInbox prints a page of the statements that match filter. A nil filter matches all.
-func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *group.Filter,
+func printInbox(ctx context.Context, s *cli.Session, by *inboxFlags, filter *query.Filter,
 	limit, before uint64) error {
 	// The status arrives long before the inbox does. Read it first, so that we can request the
 	// statements of the officer's tasks while the inbox is still on its way.
@@ -152,7 +151,7 @@ func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sh
 }
 
 // fetchInbox returns a page of the statements that match filter. A nil filter matches all.
-func fetchInbox(ctx context.Context, s *cli.Session, filter *group.Filter,
+func fetchInbox(ctx context.Context, s *cli.Session, filter *query.Filter,
 	limit, before uint64) (*desk.InboxView, error) {
 	if filter == nil {
 		return s.Connection().Inbox(ctx, limit, before)
@@ -176,8 +175,8 @@ func (c *inboxFlags) register(a *cli.App, cmd *cobra.Command) {
 func (c *inboxFlags) narrow() bool { return c.kinds != nil || c.party != "" || c.since != "" }
 
 // toFilter builds the inbox filter from the flags.
-func (c *inboxFlags) toFilter(now time.Time) (*group.Filter, error) {
-	f := &group.Filter{Party: hotline.Party(strict.Party(c.party)), LineTests: c.lineTests}
+func (c *inboxFlags) toFilter(now time.Time) (*query.Filter, error) {
+	f := &query.Filter{Party: hotline.Party(strict.Party(c.party)), LineTests: c.lineTests}
 	for _, name := range c.kinds {
 		k, ok := hotline.KindByName(strings.ToLower(strings.TrimSpace(name)))
 		if !ok {

@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -54,8 +54,8 @@ func newNoteCmd(a *cli.App) *cobra.Command {
 		}
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
-	needs := func(args []string) needs.Needs {
-		return needs.Needs{Statements: args, Notes: args, NewestNotes: len(args) == 0}
+	needs := func(args []string) query.Needs {
+		return query.Needs{Statements: args, Notes: args, NewestNotes: len(args) == 0}
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if err := checkKeepsNotes(s); err != nil {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -60,7 +60,7 @@ func newShowCmd(a *cli.App) *cobra.Command {
 	cmd.Flags().StringVar(&abuse.reporter, "reporter", "",
 		`with --format xarf: your team, as "CERT XA <abuse@cert.example>"; default: reporter in profile.toml`)
 	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
-	needs := func(args []string) needs.Needs { return needs.Needs{Cases: args, Notes: args, Origins: true} }
+	needs := func(args []string) query.Needs { return query.Needs{Cases: args, Notes: args, Origins: true} }
 	inLog := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if printed.file != "" {
 			return writeCaseReport(ctx, s, args[0], &printed)

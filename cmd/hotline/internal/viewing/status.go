@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -65,7 +65,7 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 		}
 		return cmp.Or(err, printed.check(cmd, false))
 	}
-	needs := func([]string) needs.Needs { return needs.Needs{Attention: true, Readiness: true, Drafts: !a.JSON} }
+	needs := func([]string) query.Needs { return query.Needs{Attention: true, Readiness: true, Drafts: !a.JSON} }
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, _ []string) error {
 		if telephoned != "" {
 			if _, err := s.Connection().Take(ctx, hotline.Party(telephoned), 0); err != nil {

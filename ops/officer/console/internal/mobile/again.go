@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -64,7 +64,7 @@ func newAgainScreen(ctx context.Context, state *State) *screen {
 func (s *State) recentAcknowledgements(ctx context.Context) (own []desk.InboxItem, isCut bool, err error) {
 	since := s.Time() + s.Drift - hotline.Time(readAgainFor.Milliseconds())
 	var ours []desk.InboxItem
-	var needs needs.Needs
+	var needs query.Needs
 	request := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindAcknowledgement}, Since: since}
 	err = s.Log().Conn.ScanLog(ctx, request, func(it *desk.InboxItem) (bool, error) {
 		if it.Kind == hotline.KindAcknowledgement && it.From == s.Party() && it.Time >= since {

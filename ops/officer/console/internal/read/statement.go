@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -198,7 +198,7 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 		f.Withdrawal = web.NewWithdrawal(i.Name, d.Statement, isStalled)
 	}
 	if f.File = attachmentProgress(r, i, d.Body); d.Statement.Header.Kind == hotline.KindAlert {
-		i.Reader().Expect(r.Context(), needs.NeedsToSign(&d.Statement.Header, d.Body))
+		i.Reader().Expect(r.Context(), query.NeedsToSign(&d.Statement.Header, d.Body))
 		f.Overtaken = strings.Join(i.Composer().ReviewDraft(r.Context(), r.Formatter(), d).Texts("overtaken"), " ")
 	}
 	f.Letter = web.NewStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/board"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
@@ -124,7 +123,7 @@ func (i *Session) Refresh(ctx context.Context) {
 	i.mu.Lock()
 	i.begun++
 	number, next, acks := i.begun, i.cached, slices.Clone(i.acks)
-	needs := needs.Needs{Attention: true, Drafts: true}
+	needs := query.Needs{Attention: true, Drafts: true}
 	fetched := slices.Concat(acks, i.news)
 	for _, id := range fetched {
 		needs.Statements = append(needs.Statements, id.String())

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -90,7 +90,7 @@ func (r *request) newSigningPage(s *confirmation, failure *fault.Failure) signin
 type usualAct struct{}
 
 func (usualAct) revise(*request, *confirmation) (*web.Response, error) { return nil, nil }
-func (usualAct) needs(bool) needs.Needs                                { return needs.Needs{} }
+func (usualAct) needs(bool) query.Needs                                { return query.Needs{} }
 func (usualAct) signsFor(*request) hotline.ID                          { return hotline.ID{} }
 
 func (usualAct) refused(r *request, c *confirmation, err error) (*web.Response, error) {

@@ -18,7 +18,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -98,7 +98,7 @@ func doorView(r *request) (*web.Response, error) {
 		return v, nil
 	}
 	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
-	i.Reader().Expect(r.Context(), needs.Needs{Hits: u.About != "", Networks: true, Notices: true})
+	i.Reader().Expect(r.Context(), query.Needs{Hits: u.About != "", Networks: true, Notices: true})
 	a, err := i.Composer().ReadAttack(r.Context(), 0, u.About, u.Answers)
 	if err != nil {
 		return nil, err

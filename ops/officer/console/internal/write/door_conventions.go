@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 const (
@@ -51,7 +51,7 @@ func (r *request) readClaims(i *session.Session, addresses []string) (c claims) 
 			c.unread = append(c.unread, in.Name)
 			continue
 		}
-		in.Reader().Expect(ctx, needs.Needs{Networks: true})
+		in.Reader().Expect(ctx, query.Needs{Networks: true})
 		if in.Name == i.Name { // first, before a slow group has used up the time
 			reachable = slices.Insert(reachable, 0, in)
 		} else {

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 )
 
 // release is the act of countersigning a colleague's draft, and any list that goes with it.
@@ -74,8 +74,8 @@ func (a *release) outcome(r *request, c *confirmation) string {
 	return pathAfterSigning(r.Context(), c.in, a.act.Sent().Statement)
 }
 
-func (a *release) needs(bool) needs.Needs {
-	return needs.NeedsToSign(&a.first().Whole().Header, a.first().Body)
+func (a *release) needs(bool) query.Needs {
+	return query.NeedsToSign(&a.first().Whole().Header, a.first().Body)
 }
 
 func (a *release) signsFor(*request) hotline.ID { return a.first().Statement.ID }

@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // Signing holds what waits for the officer's signature.
@@ -74,7 +74,7 @@ type act interface {
 	// refused shows why a part was not signed.
 	refused(r *request, c *confirmation, err error) (*web.Response, error)
 	// needs returns what is read to show the act, or to sign it.
-	needs(signing bool) needs.Needs
+	needs(signing bool) query.Needs
 	// signsFor returns the statement or draft for which the officer is about to sign, or zero.
 	signsFor(r *request) hotline.ID
 }

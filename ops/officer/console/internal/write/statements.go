@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // newStatement is a statement of this officer, exactly as it will be signed.
@@ -42,7 +42,7 @@ func (r *request) prepareStatement(i *session.Session, m *compose.Message) (*new
 // prepareForm is prepareStatement for the answers to a form.
 func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, answers form.Answers) (*newStatement, error) {
 	f := form.Of(k)
-	i.Reader().Expect(r.Context(), needs.NeedsOfForm(f, about, answers))
+	i.Reader().Expect(r.Context(), query.NeedsOfForm(f, about, answers))
 	a, err := i.Prepare(r.Context(), f, about, answers)
 	if err != nil {
 		return nil, err
@@ -129,12 +129,12 @@ func (a *newStatements) outcome(r *request, c *confirmation) string {
 	return cmp.Or(a.back, pathAfterSigning(r.Context(), c.in, a.list[0].act.Sent().Statement))
 }
 
-func (a *newStatements) needs(signing bool) needs.Needs {
+func (a *newStatements) needs(signing bool) query.Needs {
 	u := a.list[0].unsigned
 	if signing { // its case was checked before it was shown
-		return needs.NeedsToSign(&hotline.Header{Kind: u.Whole().Header.Kind}, nil)
+		return query.NeedsToSign(&hotline.Header{Kind: u.Whole().Header.Kind}, nil)
 	}
-	return needs.NeedsToSign(&u.Whole().Header, u.Body)
+	return query.NeedsToSign(&u.Whole().Header, u.Body)
 }
 
 func (a *newStatements) signsFor(*request) (id hotline.ID) {

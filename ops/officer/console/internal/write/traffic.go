@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // handleTraffic prepares the statement for the button that an officer has pressed on an attack. A
@@ -58,7 +58,7 @@ func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
 func (r *request) sayItGoesOn(i *session.Session, a form.Answers) (*web.Response, error) {
 	where := copyAnswers(a)
 	kind := fillVictimsWord(i, a, hotline.TrafficContinues)
-	i.Reader().Expect(r.Context(), needs.NeedsOfForm(form.Of(kind), "", a))
+	i.Reader().Expect(r.Context(), query.NeedsOfForm(form.Of(kind), "", a))
 	if seen, answered := r.PostForm[schema.StillSeen]; answered {
 		// Only a statement of the kind "information" can list the sources that are still seen.
 		kind, a[schema.StillSeen] = hotline.KindInformation, seen

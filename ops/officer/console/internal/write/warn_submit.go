@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // warningFields lists the answers of a warning at this desk.
@@ -75,7 +75,7 @@ func (r *request) saveWarning(i *session.Session, u *unsent.UnsentForm) (*web.Re
 }
 
 func (w *plannedWarning) parts() []part          { return []part{w} }
-func (w *plannedWarning) needs(bool) needs.Needs { return officer.NeedsOfWarning("") }
+func (w *plannedWarning) needs(bool) query.Needs { return officer.NeedsOfWarning("") }
 
 func (w *plannedWarning) outcome(_ *request, c *confirmation) string { return c.in.CaseURL(*w.Case) }
 

@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/needs"
+	"example.org/hotline/ops/officer/query"
 )
 
 // fillVictimsWord adds to a form's answers that the traffic continues or has ended, and returns the
@@ -44,7 +44,7 @@ func (r *request) prepareRequest(i *session.Session, where form.Answers) ([]*new
 			a[schema.Request] = append(a[schema.Request], hotline.RequestPreserve.String())
 		}
 	}
-	i.Reader().Expect(r.Context(), needs.NeedsOfForm(form.Of(hotline.KindInquiry), "", a))
+	i.Reader().Expect(r.Context(), query.NeedsOfForm(form.Of(hotline.KindInquiry), "", a))
 	st, _, err := i.Reader().FindCase(r.Context(), a.Text(schema.Case))
 	if err != nil {
 		return nil, err

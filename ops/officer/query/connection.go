@@ -1,5 +1,5 @@
-// Package group sends the requests of the officer's side to our group.
-package group
+// Package query sends the requests of the officer's side to our group.
+package query
 
 import (
 	"cmp"
@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
@@ -460,7 +459,7 @@ func (f *Filter) matches(it *desk.InboxItem) bool {
 // newest first.
 func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
-	r := *needs.ListRequest(limit)
+	r := *ListRequest(limit)
 	r.Before, r.Kinds, r.Since = before, f.Kinds, f.Since
 	r.NoLineTests = f.Kinds == nil && !f.LineTests
 	err := s.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {

@@ -1,7 +1,7 @@
-// Package needs lets a command or a view (an "act") say beforehand which data it will read, so that
+// Package query lets a command or a view (an "act") say beforehand which data it will read, so that
 // one round trip can fetch it all. It also reads the ids by which officers name statements. It is
 // pure.
-package needs
+package query
 
 import (
 	"slices"
@@ -25,7 +25,7 @@ type Needs struct {
 	Hits      bool
 	Networks  bool // the newest list of each party
 	Strict    bool // the recent statements under RED and AMBER+STRICT
-	Notices   bool // the newest advance notices; query.Log adds the request
+	Notices   bool // the newest advance notices; Log adds the request
 	// Inbox is the length of an unfiltered list of the newest statements, whose texts are read too.
 	Inbox uint64
 	// Recent names kinds of which our recent statements are read, as by a review.
@@ -33,9 +33,9 @@ type Needs struct {
 	// Statements are read alone, and Cases with their whole case. Each is named by a statement's id
 	// or a prefix of it; other texts are ignored.
 	Statements, Cases []string
-	// Notes names statements in the same way, for query.Log.NotebookOf.
+	// Notes names statements in the same way, for Log.NotebookOf.
 	Notes       []string
-	NewestNotes bool // what query.Log.NewestNotes returns
+	NewestNotes bool // what Log.NewestNotes returns
 
 	// Origins names the recent inquiries and retractions, which say what became of an inquiry that a
 	// case adopts.

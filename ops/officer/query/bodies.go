@@ -1,4 +1,4 @@
-package group
+package query
 
 import (
 	"context"
@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/needs"
 )
 
 // FetchCase returns the accepted statements of a case in the order of the log. Within the limits
@@ -37,7 +36,7 @@ func (s *Connection) FetchCase(ctx context.Context, id hotline.CaseID, self hotl
 
 // ExpectCase asks for the list of a case together with its newest statements.
 func (s *Connection) ExpectCase(ctx context.Context, id hotline.CaseID) {
-	s.Client.Expect(ctx, needs.WholeCaseRequest(id))
+	s.Client.Expect(ctx, WholeCaseRequest(id))
 }
 
 // ListCase returns the statements of a case, rejected ones too, the newest first.
