@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/kept"
 	"example.org/hotline/ops/officer/prose"
@@ -24,10 +23,10 @@ func (s *Session) CheckPassphrase(pass []byte) error { return unlock.Again(s.Key
 func (s *Session) LimitToSitting() { unlock.LimitToSitting(s.Key, s.Settings) }
 
 // LockMark tells a desk that [Lock] has run.
-type LockMark = agent.LockMark
+type LockMark = unlock.LockMark
 
 // NewLockMark returns the mark of the session's home directory.
-func (s *Session) NewLockMark() *LockMark { return agent.NewLockMark(s.Settings.Home) }
+func (s *Session) NewLockMark() *LockMark { return unlock.NewLockMark(s.Settings.Home) }
 
 // explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.
 // The node itself tells such a key nothing.

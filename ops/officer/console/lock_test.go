@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/unlock"
 )
 
 // isLockedPage is what only the page of guardLock has.
@@ -139,7 +139,7 @@ func TestLockCommandLocksTheDesk(t *testing.T) {
 	b := newBed(t, "O1")
 	for range 2 {
 		b.Browser.Get("/warn").Lacks(isLockedPage)
-		_, err := agent.StopSigning(b.Console.Sessions[0].Settings.Home)
+		_, err := unlock.StopSigning(b.Console.Sessions[0].Settings.Home)
 		b.must(err)
 		b.answerLock(b.Browser.Get("/warn"), passphrase)
 	}

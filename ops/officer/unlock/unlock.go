@@ -14,7 +14,6 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/party/ceremony"
@@ -72,7 +71,7 @@ func Key(settings *home.Settings, o Prompts) (keys.Signer, error) {
 // lockable puts a key that no agent holds within the reach of hotline lock. If that fails, the
 // officer is told, and can still sign.
 func (o Prompts) lockable(settings *home.Settings, key keys.Signer, period time.Duration) keys.Signer {
-	held, err := agent.Hold(settings.Home, key, period)
+	held, err := Hold(settings.Home, key, period)
 	if err != nil {
 		o.warn(err)
 	}
@@ -179,7 +178,7 @@ func unlockKeyFile(path, passphraseSource string, ask func(string) ([]byte, erro
 
 // keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
 func keyFromAgent(settings *home.Settings) keys.Signer {
-	key, err := agent.DialSigner(settings.Home)
+	key, err := DialSigner(settings.Home)
 	if err != nil {
 		return nil
 	}
@@ -203,7 +202,7 @@ func HoldKey(ctx context.Context, homeDir string, passphrase []byte, ready func(
 	if err != nil {
 		return err
 	}
-	return agent.ServeKey(ctx, homeDir, key, home.SittingOf(settings), ready)
+	return ServeKey(ctx, homeDir, key, home.SittingOf(settings), ready)
 }
 
 // Again opens the key of the settings, and refuses it unless it is inUse. That then signs for a new
@@ -220,10 +219,10 @@ func Again(inUse keys.Signer, settings *home.Settings, pass []byte) error {
 		return fault.Say(fault.CodeKey, "start again", "other-key", "file", settings.Key)
 	}
 	switch inUse := inUse.(type) {
-	case *agent.HeldKey:
+	case *HeldKey:
 		inUse.Unlock()
-	case *agent.AgentKey:
-		held, err := agent.Hold(settings.Home, key, home.SittingOf(settings))
+	case *AgentKey:
+		held, err := Hold(settings.Home, key, home.SittingOf(settings))
 		if err != nil {
 			return err
 		}
@@ -235,7 +234,7 @@ func Again(inUse keys.Signer, settings *home.Settings, pass []byte) error {
 // LimitToSitting makes a key that was unlocked for one command lock at the end of the sitting in
 // the settings, as a key in an agent does. Without a sitting it locks now.
 func LimitToSitting(inUse keys.Signer, settings *home.Settings) {
-	if held, ok := inUse.(*agent.HeldKey); ok {
+	if held, ok := inUse.(*HeldKey); ok {
 		held.Limit(home.SittingOf(settings))
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/home"
 )
@@ -57,7 +56,7 @@ func startAgent(t *testing.T, home string, key keys.Signer) error {
 	var serving sync.WaitGroup
 	t.Cleanup(serving.Wait)
 	serving.Go(func() {
-		started <- agent.ServeKey(t.Context(), home, key, time.Hour, func() { started <- nil })
+		started <- ServeKey(t.Context(), home, key, time.Hour, func() { started <- nil })
 	})
 	return <-started
 }
@@ -93,7 +92,7 @@ func TestKeyStaysTheSame(t *testing.T) {
 	if held == nil || keyFromAgent(replaced) != nil {
 		t.Fatal("the agent serves the wrong settings")
 	}
-	if _, err := agent.StopSigning(settings.Home); err != nil {
+	if _, err := StopSigning(settings.Home); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -144,7 +143,7 @@ func TestLockReachesARunningCommand(t *testing.T) {
 				if lockable.IsLocked() {
 					t.Errorf("round %d: the open key says that it is locked", round)
 				}
-				if _, err := agent.StopSigning(settings.Home); err != nil {
+				if _, err := StopSigning(settings.Home); err != nil {
 					t.Fatal(err)
 				}
 				// The officer unlocks another command.
@@ -223,7 +222,7 @@ func TestLockLeavesScriptsAndDesksAlone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, lockErr := agent.StopSigning(settings.Home)
+		_, lockErr := StopSigning(settings.Home)
 		_, signErr := running.Sign([]byte("statement"))
 		if err := errors.Join(lockErr, signErr); err != nil {
 			t.Errorf("%s: %v", name, err)

@@ -11,10 +11,10 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/agent"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/unlock"
 )
 
 // codeNotLocked is the code of a lock after which a key may still sign without a person.
@@ -78,7 +78,7 @@ func homesToLock(given string) []string {
 // lockHome locks the key of one folder. It fails unless the next signature needs a typed secret.
 func lockHome(homeDir string) (wasOpen bool, err error) {
 	// Lock first: the settings may have been damaged after the key was unlocked.
-	wasOpen, err = agent.StopSigning(homeDir)
+	wasOpen, err = unlock.StopSigning(homeDir)
 	settings, _, unread := officer.Load(homeDir) // a fault in the documents does not matter here
 	switch {
 	case settings == nil:

@@ -1,8 +1,8 @@
-// Package agent holds an officer's unlocked key in a background process for a limited time (a
+// Package unlock holds an officer's unlocked key in a background process for a limited time (a
 // sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
 // it. Requests and replies are lines of JSON on a socket that only the officer can reach. On
 // Windows a named pipe takes its place. A key that no agent holds is locked by way of [HeldKey].
-package agent
+package unlock
 
 import (
 	"bufio"
