@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/console/internal/unsent"
+	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -51,7 +51,7 @@ func TestSuspendedOfficerSeesNothing(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")
 	_, paths := b.readSecret()
-	b.must(b.Console.site.Unsent.Put(&unsent.UnsentForm{Instrument: "hotline", Kind: "text",
+	b.must(b.Console.site.Unsent.Put(&session.UnsentForm{Instrument: "hotline", Kind: "text",
 		Answers: map[string][]string{"text": {secret}}}))
 	b.Browser.Get("/write").Has(secret)
 	authority := desk.Officer{Name: "XA-A1", Roles: hotline.Roles, Key: b.XA.Officer("A1").Public().ID()}

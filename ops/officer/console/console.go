@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/console/internal/write"
 )
@@ -45,7 +44,7 @@ type Console struct {
 	auth        *auth.Authenticator
 	subscribers session.Subscribers
 	bell        terminalBell
-	typed       unsent.TypedTexts
+	typed       session.TypedTexts
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64
 }

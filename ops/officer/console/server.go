@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/ops/docs"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/console/internal/write"
 	"example.org/hotline/ops/officer/fault"
@@ -36,7 +35,7 @@ func Open(o Options) (*Console, error) {
 	}
 	c := &Console{Options: o, signing: write.NewSigning(o.Now)}
 	c.site = &web.Site{Now: o.Now, Warn: c.warn, Books: o.openBooks(), Lock: auth.NewIdleLock(o.Lock, o.Now),
-		Unsent: unsent.NewUnsentForms(o.Home), Closed: web.NewClosedConventions(o.Closed)}
+		Unsent: session.NewUnsentForms(o.Home), Closed: web.NewClosedConventions(o.Closed)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
@@ -222,13 +221,13 @@ func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[s
 	}
 }
 
-func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.FormsKey, known bool) {
+func fetchFormKey(ctx context.Context, i *session.Session) (key session.FormsKey, known bool) {
 	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
-		return unsent.FormsKey{None: true}, true
+		return session.FormsKey{None: true}, true
 	}
 	secret, err := home.FetchKey(ctx, i.Log().HomeKeys(), home.ForForms)
 	if err != nil || secret == nil {
 		return key, false
 	}
-	return unsent.FormsKey{Secret: *secret}, true
+	return session.FormsKey{Secret: *secret}, true
 }

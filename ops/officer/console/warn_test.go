@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/console/internal/auth"
-	"example.org/hotline/ops/officer/console/internal/unsent"
+	"example.org/hotline/ops/officer/console/internal/session"
 )
 
 // outboundHit is the nth hit out of the networks of XA. Its rule holds markup.
@@ -277,7 +277,7 @@ func TestFormsOutliveTheirHit(t *testing.T) {
 		review := b.Browser.Post(place, answers...)
 		b.Group.Ask(&desk.Request{Dismiss: &desk.DismissRequest{Key: hit.Key}})
 		if !reviewed {
-			for n := range unsent.MaxForms { // The console forgets the hit, as after a restart.
+			for n := range session.MaxForms { // The console forgets the hit, as after a restart.
 				b.Console.site.Sessions.Current()[0].ShownHits.Add(&hotline.Hit{Key: fmt.Sprint("other-", n)})
 			}
 			b.Browser.Get(place).Has("keeps everything", "Words stay.")

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/console/internal/unsent"
+	"example.org/hotline/ops/officer/console/internal/session"
 )
 
 // Promise: a form left open is there after a restart, only the officer can read it, and it is gone
@@ -33,7 +33,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	later := unsent.NewUnsentForms(home)
+	later := session.NewUnsentForms(home)
 	if list := later.SavedNewestFirst(); len(list) != 0 {
 		t.Errorf("without the key: %+v", list)
 	}
@@ -90,10 +90,10 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 }
 
 // formKey waits until the console seals its forms, and returns their key.
-func (b *bed) formKey() unsent.FormsKey {
+func (b *bed) formKey() session.FormsKey {
 	b.Helper()
 	store := b.Console.site.Unsent
-	probe := &unsent.UnsentForm{Instrument: "hotline", Kind: "probe"}
+	probe := &session.UnsentForm{Instrument: "hotline", Kind: "probe"}
 	if err := store.Put(probe); err != nil {
 		b.Fatal(err)
 	}

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
@@ -75,9 +74,9 @@ func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportFo
 	}
 	chosen = max(0, chosen)
 	about := subjects[chosen]
-	var change unsent.Change // Add has no short form.
-	if unsent.ChangeNamed(r.FormValue("change")) == unsent.CorrectForm {
-		change = unsent.CorrectForm
+	var change session.Change // Add has no short form.
+	if session.ChangeNamed(r.FormValue("change")) == session.CorrectForm {
+		change = session.CorrectForm
 	}
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
 		Back: i.CaseURL(c.ID), Title: codebook.Sentence(r.KindName(kind))}
@@ -96,7 +95,7 @@ func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportFo
 		}
 	}
 	asked := form.Answers{schema.Language: {string(r.Language())}}
-	if change == unsent.CorrectForm {
+	if change == session.CorrectForm {
 		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
 	}
 	g, err := i.GuideTo(r.Context(), form.Of(kind), about.ID.String(), asked)
@@ -104,7 +103,7 @@ func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportFo
 		return nil, err
 	}
 	var stored form.Answers
-	if u := r.Site.Unsent.FindSavedVersion(&unsent.UnsentForm{Instrument: i.Name, Kind: kind.String(),
+	if u := r.Site.Unsent.FindSavedVersion(&session.UnsentForm{Instrument: i.Name, Kind: kind.String(),
 		About: about.ID.String(), Change: change}); u != nil {
 		stored, f.Text = u.Answers, u.TypedText()
 	}
@@ -112,7 +111,7 @@ func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportFo
 	if label := web.NarrowLabel(stored.Text(schema.TLP)); label < f.TLP {
 		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
-	if change == unsent.CorrectForm {
+	if change == session.CorrectForm {
 		f.addCorrection(r, g, stored, c)
 	}
 	for _, name := range []string{schema.State, schema.Precedence, schema.Reason, schema.Releaser} {

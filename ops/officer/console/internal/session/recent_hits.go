@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 )
 
 // RecentHits holds the hits that warning forms have shown, so that a form outlives its hit even
@@ -21,7 +20,7 @@ func (l *RecentHits) Add(h *hotline.Hit) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.list = append(slices.DeleteFunc(l.list, func(old *hotline.Hit) bool { return old.Key == h.Key }), h)
-	l.list = slices.Delete(l.list, 0, max(0, len(l.list)-unsent.MaxForms))
+	l.list = slices.Delete(l.list, 0, max(0, len(l.list)-MaxForms))
 }
 
 // Find returns a hit whose key has a prefix, or nil.

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 )
 
 // Site is what all requests to a console share.
@@ -21,8 +20,8 @@ type Site struct {
 	Sessions session.Set
 	Closed   []ClosedConvention
 	Lock     *auth.IdleLock
-	Unsent   *unsent.UnsentForms
-	Kept     unsent.TypedTexts                           // what was searched for; see kept.go
+	Unsent   *session.UnsentForms
+	Kept     session.TypedTexts                          // what was searched for; see kept.go
 	Mobile   map[string]*mobile.Site                     // by the name of each convention that has one
 	Books    map[codebook.Language]func() *codebook.Book // with our names for the states
 

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
@@ -39,7 +38,7 @@ func subjectsOfAddition(f *casefile.File, self hotline.Party) []*casefile.Statem
 	return subjects
 }
 
-func (r *request) newAddition(i *session.Session, g *guide.Guide, u *unsent.UnsentForm) (*addition, error) {
+func (r *request) newAddition(i *session.Session, g *guide.Guide, u *session.UnsentForm) (*addition, error) {
 	in := g.Subject.InCase()
 	f, err := i.Reader().FileOfCase(r.Context(), *in)
 	if err != nil {
@@ -63,7 +62,7 @@ func (r *request) newAddition(i *session.Session, g *guide.Guide, u *unsent.Unse
 }
 
 // addToAttack carries the door's answers over to the form Add. They replace what was saved there.
-func (r *request) addToAttack(i *session.Session, from *unsent.UnsentForm) (*web.Response, error) {
+func (r *request) addToAttack(i *session.Session, from *session.UnsentForm) (*web.Response, error) {
 	st, _, err := i.Reader().FindCase(r.Context(), r.PostForm.Get(addButton))
 	if err != nil {
 		return nil, err
@@ -72,7 +71,7 @@ func (r *request) addToAttack(i *session.Session, from *unsent.UnsentForm) (*web
 	if err != nil {
 		return nil, err
 	}
-	to := &unsent.UnsentForm{Instrument: i.Name, Kind: hotline.KindSupplement.String(), About: st.ID.String(), Change: unsent.AddForm,
+	to := &session.UnsentForm{Instrument: i.Name, Kind: hotline.KindSupplement.String(), About: st.ID.String(), Change: session.AddForm,
 		At: r.Now(), Answers: copyAnswers(from.Answers)}
 	maps.DeleteFunc(to.Answers, func(_ string, values []string) bool { return len(values) == 0 })
 	if a.Hit != nil { // A follow-up has no hit, and the rows have their ends turned already.
@@ -92,7 +91,7 @@ func (r *request) addToAttack(i *session.Session, from *unsent.UnsentForm) (*web
 // kindOfRows returns the kind of statement for which the pasted text of a form of kind k is read.
 // A victim adds traffic into our networks, as in a request. Only a victim is asked whether that
 // goes on.
-func (r *request) kindOfRows(i *session.Session, k hotline.Kind, u *unsent.UnsentForm) hotline.Kind {
+func (r *request) kindOfRows(i *session.Session, k hotline.Kind, u *session.UnsentForm) hotline.Kind {
 	if k != hotline.KindSupplement || u.Answers.Text(schema.Observation) == "" {
 		return k
 	}
@@ -105,7 +104,7 @@ func (r *request) kindOfRows(i *session.Session, k hotline.Kind, u *unsent.Unsen
 
 // keepListedIndicators puts the indicators that a follow-up would repeat before the new ones, which
 // would otherwise replace them.
-func (r *request) keepListedIndicators(i *session.Session, u *unsent.UnsentForm) error {
+func (r *request) keepListedIndicators(i *session.Session, u *session.UnsentForm) error {
 	added := u.Answers[schema.Indicator]
 	if added == nil {
 		return nil
@@ -125,7 +124,7 @@ func (r *request) keepListedIndicators(i *session.Session, u *unsent.UnsentForm)
 
 // keepRolesOfCase shows the attackers that the case already knows among the answers, where the
 // officer can take them back.
-func (r *request) keepRolesOfCase(i *session.Session, u *unsent.UnsentForm) error {
+func (r *request) keepRolesOfCase(i *session.Session, u *session.UnsentForm) error {
 	k := r.kindOfRows(i, hotline.KindSupplement, u)
 	read, err := i.Composer().ReadObservations(k, form.Answers{schema.Observation: u.Answers[schema.Observation]})
 	if err != nil {
@@ -141,8 +140,8 @@ func (r *request) keepRolesOfCase(i *session.Session, u *unsent.UnsentForm) erro
 
 // saveAddition is saveForm for a form that shows the roles of its case. Only a new text gets them,
 // so that the officer can decide otherwise.
-func (r *request) saveAddition(i *session.Session, u *unsent.UnsentForm, fields []form.Field) (review bool, err error) {
-	before := cmp.Or(r.Site.Unsent.FindSavedVersion(u), new(unsent.UnsentForm)).Answers[schema.Observation]
+func (r *request) saveAddition(i *session.Session, u *session.UnsentForm, fields []form.Field) (review bool, err error) {
+	before := cmp.Or(r.Site.Unsent.FindSavedVersion(u), new(session.UnsentForm)).Answers[schema.Observation]
 	review, err = r.saveForm(i, u, fields)
 	if err != nil || u.Answers == nil || r.PostForm.Has("rows-correction") || slices.Equal(before, u.Answers[schema.Observation]) {
 		return review, err
@@ -154,7 +153,7 @@ func (r *request) saveAddition(i *session.Session, u *unsent.UnsentForm, fields 
 }
 
 // cancelAddition discards the form Add, and goes back to its case.
-func (r *request) cancelAddition(i *session.Session, u *unsent.UnsentForm) (*web.Response, error) {
+func (r *request) cancelAddition(i *session.Session, u *session.UnsentForm) (*web.Response, error) {
 	if err := r.Site.Unsent.Remove(u); err != nil {
 		return nil, err
 	}

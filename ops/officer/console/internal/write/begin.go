@@ -6,14 +6,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 )
 
 // beginAct carries the answers of a form over to that of the act which the officer has chosen, and
 // goes there.
-func (r *request) beginAct(i *session.Session, from *unsent.UnsentForm) (*web.Response, error) {
+func (r *request) beginAct(i *session.Session, from *session.UnsentForm) (*web.Response, error) {
 	act, _ := hotline.KindByName(r.PostForm.Get(beginButton))
 	if act != hotline.KindAlert && act != hotline.KindInquiry && act != hotline.KindThirdPartyReport {
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
@@ -22,20 +21,20 @@ func (r *request) beginAct(i *session.Session, from *unsent.UnsentForm) (*web.Re
 	if err != nil {
 		return nil, err
 	}
-	to := &unsent.UnsentForm{Instrument: i.Name, Kind: act.String(), At: r.Now()}
+	to := &session.UnsentForm{Instrument: i.Name, Kind: act.String(), At: r.Now()}
 	answers, keepsHit := a.Begin(act, from.Answers, r.Language())
 	if keepsHit {
 		to.About = from.About
 	}
 	if act == hotline.KindAlert {
-		to.Kind = unsent.WarningForm
+		to.Kind = session.WarningForm
 	}
 	if r.wouldTickWrongState(i, a, act) {
 		answers[schema.To] = []string{} // as if the officer had taken the tick away
 	}
 	to.Answers = answers
 	// Without news, the door leads back to the words that the officer has already written.
-	if left := r.Site.Unsent.FindSavedVersion(to); left == nil || from.Kind != unsent.DoorForm || hasOtherRows(to, left) {
+	if left := r.Site.Unsent.FindSavedVersion(to); left == nil || from.Kind != session.DoorForm || hasOtherRows(to, left) {
 		keepStricterLabel(to, left)
 		if err := r.Site.Unsent.Put(to); err != nil {
 			return nil, err
@@ -48,7 +47,7 @@ func (r *request) beginAct(i *session.Session, from *unsent.UnsentForm) (*web.Re
 }
 
 // hasOtherRows reports whether a form has rows or ends that an earlier one lacks.
-func hasOtherRows(u, earlier *unsent.UnsentForm) bool {
+func hasOtherRows(u, earlier *session.UnsentForm) bool {
 	return slices.ContainsFunc(append([]string{schema.Observation}, endFields...), func(name string) bool {
 		return len(u.Answers[name]) > 0 && !slices.Equal(u.Answers[name], earlier.Answers[name])
 	})
@@ -56,7 +55,7 @@ func hasOtherRows(u, earlier *unsent.UnsentForm) bool {
 
 // keepStricterLabel gives a form the label of the one that it replaces, which may be nil, if that
 // is stricter than its own.
-func keepStricterLabel(u, replaced *unsent.UnsentForm) {
+func keepStricterLabel(u, replaced *session.UnsentForm) {
 	if replaced == nil {
 		return
 	}

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
@@ -90,7 +89,7 @@ func (r *request) explainRestriction(i *session.Session) *web.Response {
 }
 
 func doorView(r *request) (*web.Response, error) {
-	i, u, err := r.formOfDesk(unsent.DoorForm)
+	i, u, err := r.formOfDesk(session.DoorForm)
 	if err != nil {
 		return nil, err
 	}
@@ -115,9 +114,9 @@ func doorView(r *request) (*web.Response, error) {
 	for _, x := range doorFields[1:] {
 		d.Kept[x.Name] = strings.Join(u.Answers[x.Name], "\n")
 	}
-	d.Open = r.openForms(func(x *unsent.UnsentForm) bool {
+	d.Open = r.openForms(func(x *session.UnsentForm) bool {
 		isRequestOrReport := x.Kind == hotline.KindInquiry.String() || x.Kind == hotline.KindThirdPartyReport.String()
-		return x.Instrument == i.Name && (x.Kind == unsent.WarningForm || isRequestOrReport && x.About == u.About)
+		return x.Instrument == i.Name && (x.Kind == session.WarningForm || isRequestOrReport && x.About == u.About)
 	})
 	if a.Unsure && !a.Asks() {
 		d.Notes = append(d.Notes, r.TranslateFormText("attack-unsure"))

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
@@ -113,7 +112,7 @@ type otherConvention struct {
 
 // changeConvention takes the door's answers to the convention that the officer has chosen. An empty
 // form replaces none that waits there.
-func (r *request) changeConvention(from *unsent.UnsentForm) (*web.Response, error) {
+func (r *request) changeConvention(from *session.UnsentForm) (*web.Response, error) {
 	name := r.PostForm.Get(conventionButton)
 	if from.About != "" || !slices.Contains(r.conventionsOpenToWarnings(), name) {
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")

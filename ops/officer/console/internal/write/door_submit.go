@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 )
@@ -16,7 +15,7 @@ func submitDoor(r *request) (*web.Response, error) {
 	if err := r.ReadForm(); err != nil {
 		return nil, err
 	}
-	i, u, err := r.formOfDesk(unsent.DoorForm)
+	i, u, err := r.formOfDesk(session.DoorForm)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +36,7 @@ func submitDoor(r *request) (*web.Response, error) {
 
 // forgetStaleEnds drops the answers about an earlier text. The door has no field in which the
 // officer could see them.
-func (r *request) forgetStaleEnds(i *session.Session, u *unsent.UnsentForm) error {
+func (r *request) forgetStaleEnds(i *session.Session, u *session.UnsentForm) error {
 	var named []string
 	for _, name := range endFields {
 		named = append(named, u.Answers[name]...)

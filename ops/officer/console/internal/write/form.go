@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -43,7 +42,7 @@ type formPage struct {
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
 // nil.
-func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.UnsentForm,
+func (r *request) renderForm(i *session.Session, f *form.Form, u *session.UnsentForm,
 	failure *fault.Failure) (*web.Response, error) {
 	g, err := i.GuideTo(r.Context(), f, u.About, r.answersForGuide(u))
 	if err != nil {
@@ -52,7 +51,7 @@ func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.UnsentF
 	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
 	d.Heading = r.KindName(f.Kind)
-	if u.Change != unsent.AddForm || g.Subject == nil || g.Subject.InCase() == nil {
+	if u.Change != session.AddForm || g.Subject == nil || g.Subject.InCase() == nil {
 		d.addReferencedItem(r, i)
 	} else if d.Addition, err = r.newAddition(i, g, u); err != nil {
 		return web.ErrorView(r.Request, err, u.TypedText()), nil
@@ -121,7 +120,7 @@ func (r *request) renderForm(i *session.Session, f *form.Form, u *unsent.UnsentF
 }
 
 // answersForGuide returns the answers from which the guide works out the remaining questions.
-func (r *request) answersForGuide(u *unsent.UnsentForm) form.Answers {
+func (r *request) answersForGuide(u *session.UnsentForm) form.Answers {
 	given := form.Answers{}
 	if _, answered := u.Answers[schema.Language]; !answered {
 		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
@@ -131,7 +130,7 @@ func (r *request) answersForGuide(u *unsent.UnsentForm) form.Answers {
 			given[name] = values
 		}
 	}
-	if u.Change == unsent.AddForm && given[schema.Observation] == nil {
+	if u.Change == session.AddForm && given[schema.Observation] == nil {
 		// A key with a nil value tells the guide that the officer is about to add traffic, so that
 		// it does not propose to call the attack ended.
 		given[schema.Observation] = nil
@@ -179,7 +178,7 @@ func (d *formPage) addEnds(r *request, i *session.Session) {
 }
 
 // attackInForm returns nil if the subject cannot be read, which the form reports itself.
-func (r *request) attackInForm(i *session.Session, f *form.Form, u *unsent.UnsentForm) *officer.Attack {
+func (r *request) attackInForm(i *session.Session, f *form.Form, u *session.UnsentForm) *officer.Attack {
 	about := u.About
 	if f.Kind == hotline.KindSupplement {
 		about = "" // It is no hit.
@@ -265,7 +264,7 @@ var prominentIn = map[hotline.Kind][]string{
 var ranks = map[string]int{schema.To: -1, schema.Status: 1, schema.Precedence: 2, schema.Releaser: 3}
 
 // formFromURL returns the form that the path names, for a subject in the field about.
-func (r *request) formFromURL() (*session.Session, *form.Form, *unsent.UnsentForm, error) {
+func (r *request) formFromURL() (*session.Session, *form.Form, *session.UnsentForm, error) {
 	i, err := r.SessionFromURL()
 	if err != nil {
 		return nil, nil, nil, err
@@ -308,7 +307,7 @@ func formView(r *request) (*web.Response, error) {
 }
 
 // reviewProposal leads to the review of a form that the officer has not changed.
-func (r *request) reviewProposal(i *session.Session, f *form.Form, u *unsent.UnsentForm) (*web.Response, error) {
+func (r *request) reviewProposal(i *session.Session, f *form.Form, u *session.UnsentForm) (*web.Response, error) {
 	a := copyAnswers(u.Answers)
 	if a[schema.Language] == nil {
 		a[schema.Language] = []string{string(r.Language())}
@@ -329,13 +328,13 @@ func (r *request) reviewProposal(i *session.Session, f *form.Form, u *unsent.Uns
 	if f.Kind != hotline.KindFinal {
 		return r.storeConfirmationAndRedirect(i, statementsOf(s)), nil
 	}
-	proposal := &unsent.UnsentForm{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
+	proposal := &session.UnsentForm{Instrument: u.Instrument, Kind: u.Kind, About: u.About, Answers: a}
 	return r.storeConfirmationAndRedirect(i, &proposedReport{statementsOf(s), proposal}), nil
 }
 
 // reviewWithWords puts an officer's words in place of the proposed text of a final report, and
 // leads to a new review. If they are refused, it shows them in the form.
-func (r *request) reviewWithWords(i *session.Session, proposal *unsent.UnsentForm, words string) (*web.Response, error) {
+func (r *request) reviewWithWords(i *session.Session, proposal *session.UnsentForm, words string) (*web.Response, error) {
 	f, u := form.Of(hotline.KindFinal), *proposal
 	u.Answers, u.At = copyAnswers(u.Answers), r.Now()
 	u.Answers[schema.Text] = []string{words}
@@ -351,7 +350,7 @@ func (r *request) reviewWithWords(i *session.Session, proposal *unsent.UnsentFor
 // officer's own words.
 type proposedReport struct {
 	*newStatements
-	proposal *unsent.UnsentForm
+	proposal *session.UnsentForm
 }
 
 func (a *proposedReport) show(r *request, c *confirmation, frame signingPage) *web.Response {

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -21,7 +20,7 @@ import (
 
 // commonFormData is what every form shows besides its questions.
 type commonFormData struct {
-	Unsent  *unsent.UnsentForm
+	Unsent  *session.UnsentForm
 	Saved   savedForm
 	Traffic words.TrafficTable // the rows that the form shows beside its questions, if any
 	Preview preview
@@ -37,10 +36,10 @@ type savedForm struct {
 	LeftOpen bool // its answers could be taken for those of a new, ACTUAL event
 }
 
-func (r *request) newCommonFormData(u *unsent.UnsentForm) commonFormData {
+func (r *request) newCommonFormData(u *session.UnsentForm) commonFormData {
 	saved := savedForm{Path: u.URL(), Time: web.LocalTime(u.At, r.Site.GroupTime()), Status: u.Status(),
 		Stored:   r.Site.Unsent.FindSavedVersion(u) != nil,
-		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.Now()-u.At > unsent.AbandonedAfter)}
+		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.Now()-u.At > session.AbandonedAfter)}
 	return commonFormData{Unsent: u, Saved: saved,
 		Preview: preview{Heading: r.TranslateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
 }
@@ -52,16 +51,16 @@ type openForm struct {
 }
 
 // openForms returns the begun forms that are wanted, the newest first.
-func (r *request) openForms(wanted func(*unsent.UnsentForm) bool) (list []openForm) {
+func (r *request) openForms(wanted func(*session.UnsentForm) bool) (list []openForm) {
 	for _, u := range r.Site.Unsent.SavedNewestFirst() {
 		if !wanted(u) {
 			continue
 		}
 		x := openForm{Path: u.URL(), Excerpt: u.Excerpt(), At: u.At}
 		switch u.Kind {
-		case unsent.WarningForm:
+		case session.WarningForm:
 			x.Name = r.Translate("nav-warn")
-		case unsent.DoorForm:
+		case session.DoorForm:
 			x.Name = r.Translate("nav-attack")
 		default:
 			k, _ := hotline.KindByName(u.Kind)
@@ -74,13 +73,13 @@ func (r *request) openForms(wanted func(*unsent.UnsentForm) bool) (list []openFo
 
 // conventionTabs links a form without a subject to the same form under each convention in which
 // the officer can warn. It returns nil if there is no choice.
-func (r *request) conventionTabs(u *unsent.UnsentForm) (tabs []web.Tab) {
+func (r *request) conventionTabs(u *session.UnsentForm) (tabs []web.Tab) {
 	names := r.conventionsOpenToWarnings()
 	if len(names) < 2 || u.About != "" {
 		return nil
 	}
 	for _, name := range names {
-		other := unsent.UnsentForm{Instrument: name, Kind: u.Kind}
+		other := session.UnsentForm{Instrument: name, Kind: u.Kind}
 		tabs = append(tabs, web.Tab{Path: other.URL(), Label: name, Current: name == u.Instrument})
 	}
 	return tabs
@@ -136,15 +135,15 @@ func (f collapsibleSection) SelectionSummary() string {
 }
 
 // newUnsentForm returns an empty form about the subject that the request names.
-func (r *request) newUnsentForm(i *session.Session, kind string) (*unsent.UnsentForm, error) {
+func (r *request) newUnsentForm(i *session.Session, kind string) (*session.UnsentForm, error) {
 	about := form.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
 	if about != "" {
 		if err := form.CheckID(about); err != nil {
 			return nil, err
 		}
 	}
-	return &unsent.UnsentForm{Instrument: i.Name, Kind: kind, About: about, At: r.Now(),
-		Change: unsent.ChangeNamed(r.URL.Query().Get("change"))}, nil
+	return &session.UnsentForm{Instrument: i.Name, Kind: kind, About: about, At: r.Now(),
+		Change: session.ChangeNamed(r.URL.Query().Get("change"))}, nil
 }
 
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
@@ -160,7 +159,7 @@ func (r *request) conventionsOpenToWarnings() (names []string) {
 
 // formOfDesk returns the session that a URL names, and an empty form. Without a convention
 // in the path, it is the first under which the officer can warn.
-func (r *request) formOfDesk(kind string) (*session.Session, *unsent.UnsentForm, error) {
+func (r *request) formOfDesk(kind string) (*session.Session, *session.UnsentForm, error) {
 	if r.PathValue("instrument") == "" {
 		names := append(r.conventionsOpenToWarnings(), r.Sessions()[0].Name)
 		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
@@ -179,7 +178,7 @@ const maxFormRows = 8
 
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
 // cleared it. It reports whether the officer asked to review and sign.
-func (r *request) saveForm(i *session.Session, u *unsent.UnsentForm, fields []form.Field) (review bool, err error) {
+func (r *request) saveForm(i *session.Session, u *session.UnsentForm, fields []form.Field) (review bool, err error) {
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.Site.Unsent.Remove(u)
 	}
@@ -194,7 +193,7 @@ func (r *request) saveForm(i *session.Session, u *unsent.UnsentForm, fields []fo
 }
 
 // rememberedHit returns the hit of a warning form as it was last shown or stored, or nil.
-func (r *request) rememberedHit(i *session.Session, u *unsent.UnsentForm) *hotline.Hit {
+func (r *request) rememberedHit(i *session.Session, u *session.UnsentForm) *hotline.Hit {
 	if u.About == "" {
 		return nil
 	}
@@ -202,7 +201,7 @@ func (r *request) rememberedHit(i *session.Session, u *unsent.UnsentForm) *hotli
 		return h
 	}
 	stored, h := r.Site.Unsent.FindSavedVersion(u), new(hotline.Hit)
-	if stored == nil || hotline.Unmarshal(stored.Hit, h, unsent.MaxFormFile) != nil || h.Validate() != nil {
+	if stored == nil || hotline.Unmarshal(stored.Hit, h, session.MaxFormFile) != nil || h.Validate() != nil {
 		return nil
 	}
 	return h
@@ -220,7 +219,7 @@ func (r *request) withLanguage(k hotline.Kind, answers form.Answers) form.Answer
 }
 
 // answersToSign returns the answers of a form with what the desk knows about them.
-func (r *request) answersToSign(k hotline.Kind, u *unsent.UnsentForm, answers form.Answers) form.Answers {
+func (r *request) answersToSign(k hotline.Kind, u *session.UnsentForm, answers form.Answers) form.Answers {
 	a := r.withLanguage(k, answers)
 	if showsRolesOfCase(k, u) {
 		a[schema.RolesShown] = []string{"yes"} // see keepRolesOfCase
@@ -229,8 +228,8 @@ func (r *request) answersToSign(k hotline.Kind, u *unsent.UnsentForm, answers fo
 }
 
 // showsRolesOfCase reports whether a form adds its rows to a case that may know their attackers.
-func showsRolesOfCase(k hotline.Kind, u *unsent.UnsentForm) bool {
-	return u.Change == unsent.AddForm || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
+func showsRolesOfCase(k hotline.Kind, u *session.UnsentForm) bool {
+	return u.Change == session.AddForm || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
 }
 
 // copyAnswers returns a copy that can be added to, even if answers is nil.
@@ -266,7 +265,7 @@ func (r *request) renderPreview(d *commonFormData, h *hotline.Header, body hotli
 }
 
 // deleteForm deletes the stored form of a sent statement.
-func (r *request) deleteForm(u *unsent.UnsentForm) {
+func (r *request) deleteForm(u *session.UnsentForm) {
 	if err := r.Site.Unsent.Remove(u); err != nil {
 		r.Site.Warn(err)
 	}

@@ -5,7 +5,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -29,7 +28,7 @@ func submitForm(r *request) (*web.Response, error) {
 	if f.Kind == hotline.KindSupplement {
 		fields = append(fields, form.Field{Name: schema.To}) // asked after a request to several states
 	}
-	if u.Change == unsent.AddForm && r.PostForm.Get("do") == "cancel" {
+	if u.Change == session.AddForm && r.PostForm.Get("do") == "cancel" {
 		return r.cancelAddition(i, u)
 	}
 	if showsRolesOfCase(f.Kind, u) {

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -120,7 +119,7 @@ func formGroupOf(k hotline.Kind) int {
 // formListView lists the forms that the officer has begun and not sent, then the jobs. All
 // blank forms are one click further.
 func formListView(r *request) (*web.Response, error) {
-	w := &formListPage{Open: r.openForms(func(*unsent.UnsentForm) bool { return true })}
+	w := &formListPage{Open: r.openForms(func(*session.UnsentForm) bool { return true })}
 	for _, i := range r.Sessions() {
 		of := formsOf{i.Name, i.Restriction(i.Party()), r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
 			{Heading: r.TranslateFormText("group-ask")},

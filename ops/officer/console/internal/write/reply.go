@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
@@ -78,7 +77,7 @@ func dropAnswersOfOtherChoices(a form.Answers, awaitsFurther bool) {
 
 // dropOutdatedResults removes the results from an unsent reply if a further state has answered
 // since it was saved. The form then proposes the new ones, and keeps the officer's words.
-func (r *request) dropOutdatedResults(i *session.Session, saved *unsent.UnsentForm) {
+func (r *request) dropOutdatedResults(i *session.Session, saved *session.UnsentForm) {
 	// If the case cannot be read, the form stays as it is. The review still compares the answers.
 	inquiry, in, err := i.Reader().FindCase(r.Context(), saved.About)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 )
@@ -120,7 +119,7 @@ func (fromButton) askPassphrase(_ *request, c *confirmation) (*web.Response, err
 
 // fromWarningForm is the form of a warning that has shown its whole plan.
 type fromWarningForm struct {
-	shown         *unsent.UnsentForm // the form from which the plan was made
+	shown         *session.UnsentForm // the form from which the plan was made
 	postedURL     string
 	postedAnswers form.Answers
 	// planAgain takes the post as one that signs nothing, which leads to a new review.

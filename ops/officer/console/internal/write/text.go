@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -64,7 +63,7 @@ func (r *request) renderRefusedText(i *session.Session, failure *fault.Failure) 
 	c := &web.ComposeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue(schema.To)),
 		Case: r.PostFormValue(schema.Case), Re: r.PostFormValue(schema.Re), TLP: r.TLPFromForm(schema.TLP),
 		Precedence: r.PostFormValue(schema.Precedence), Text: r.PostFormValue(schema.Text), Focus: true, Failure: failure}
-	c.Parties, c.Phrases, c.Status = []hotline.Party{c.To}, r.Phrases(), unsent.StatusNamed(r.PostFormValue(schema.Status))
+	c.Parties, c.Phrases, c.Status = []hotline.Party{c.To}, r.Phrases(), session.StatusNamed(r.PostFormValue(schema.Status))
 	if back := r.PostFormValue("back"); strings.HasPrefix(back, "/case/") || strings.HasPrefix(back, "/state/") {
 		c.Path = back
 	}

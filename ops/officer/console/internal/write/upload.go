@@ -14,14 +14,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/auth"
-	"example.org/hotline/ops/officer/console/internal/unsent"
+	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 )
 
 // readUpload reads a posted form into r.PostForm. It stores each picked file with the unsent form,
 // and makes its path the answer. ParseMultipartForm is not used, because it would leave evidence in
 // the machine's shared temporary directory.
-func (r *request) readUpload(u *unsent.UnsentForm) error {
+func (r *request) readUpload(u *session.UnsentForm) error {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -78,7 +77,7 @@ func (d *warnPage) mainFields(names []string) (list []*field) {
 
 // warningFormView shows the form of a warning as the officer has left it.
 func warningFormView(r *request) (*web.Response, error) {
-	i, u, err := r.formOfDesk(unsent.WarningForm)
+	i, u, err := r.formOfDesk(session.WarningForm)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +107,7 @@ func warningFormView(r *request) (*web.Response, error) {
 
 // beginFurtherWarning shows the form of a case's warning to a further state, with the facts of the
 // case. What the officer has already written for that state stays.
-func (r *request) beginFurtherWarning(i *session.Session, u *unsent.UnsentForm, to hotline.Party) (*web.Response, error) {
+func (r *request) beginFurtherWarning(i *session.Session, u *session.UnsentForm, to hotline.Party) (*web.Response, error) {
 	if !slices.Contains(u.Answers[schema.To], string(to)) {
 		w, _ := r.planWarning(i, u, form.Answers{schema.To: {string(to)}}) // the form shows a failure
 		u.Answers = copyAnswers(w.FactsOfCase)
@@ -131,7 +130,7 @@ func needsUnlistedTargetsAnswer(q guide.Question) bool {
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
 // with the copy that the officer saw.
-func (r *request) planWarningFromForm(i *session.Session, u *unsent.UnsentForm) (*officer.Warning, *fault.Failure) {
+func (r *request) planWarningFromForm(i *session.Session, u *session.UnsentForm) (*officer.Warning, *fault.Failure) {
 	i.Reader().Expect(r.Context(), officer.NeedsOfWarning(u.About))
 	w, failure := r.planWarning(i, u, u.Answers)
 	if w.Hit != nil {
@@ -147,7 +146,7 @@ func (r *request) planWarningFromForm(i *session.Session, u *unsent.UnsentForm) 
 }
 
 // planWarning plans a warning. The plan has all its questions even if an answer is refused.
-func (r *request) planWarning(i *session.Session, u *unsent.UnsentForm,
+func (r *request) planWarning(i *session.Session, u *session.UnsentForm,
 	typed form.Answers) (*officer.Warning, *fault.Failure) {
 	given := copyAnswers(typed)
 	if slices.Contains(given[schema.Answer], "") {
@@ -176,7 +175,7 @@ func (r *request) planWarning(i *session.Session, u *unsent.UnsentForm,
 // renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
 // review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
 // nil.
-func (r *request) renderWarning(i *session.Session, u *unsent.UnsentForm, submitted bool, signErr error) (*web.Response, error) {
+func (r *request) renderWarning(i *session.Session, u *session.UnsentForm, submitted bool, signErr error) (*web.Response, error) {
 	w, failure := r.planWarningFromForm(i, u)
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(signErr, error(failure))
@@ -195,7 +194,7 @@ func (r *request) renderWarning(i *session.Session, u *unsent.UnsentForm, submit
 		d.Case, d.Label = i.CaseURL(*w.Case), w.LabelOfCase
 	}
 	if u.About == "" {
-		d.Open = r.openForms(func(x *unsent.UnsentForm) bool { return x.Kind == unsent.WarningForm && x.About != "" })
+		d.Open = r.openForms(func(x *session.UnsentForm) bool { return x.Kind == session.WarningForm && x.About != "" })
 	}
 	d.Ends = r.newEndsOfWarning(i, w.Attack, u.Answers)
 	d.addFields(r, i, w)

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/words"
 )
@@ -20,10 +19,10 @@ type plannedWarning struct {
 	usualAct
 	progress
 	*officer.Warning
-	form atomic.Pointer[unsent.UnsentForm] // replaced if signing stops after the case was opened
+	form atomic.Pointer[session.UnsentForm] // replaced if signing stops after the case was opened
 }
 
-func newPlannedWarning(w *officer.Warning, form *unsent.UnsentForm) *plannedWarning {
+func newPlannedWarning(w *officer.Warning, form *session.UnsentForm) *plannedWarning {
 	p := &plannedWarning{Warning: w}
 	p.form.Store(form)
 	return p

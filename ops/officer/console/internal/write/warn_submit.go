@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
-	"example.org/hotline/ops/officer/console/internal/unsent"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
@@ -27,7 +26,7 @@ func submitWarning(r *request) (*web.Response, error) {
 	if err := r.ReadForm(); err != nil {
 		return nil, err
 	}
-	i, u, err := r.formOfDesk(unsent.WarningForm)
+	i, u, err := r.formOfDesk(session.WarningForm)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +46,7 @@ func submitWarning(r *request) (*web.Response, error) {
 }
 
 // saveWarning is submitWarning for a post that signs nothing.
-func (r *request) saveWarning(i *session.Session, u *unsent.UnsentForm) (*web.Response, error) {
+func (r *request) saveWarning(i *session.Session, u *session.UnsentForm) (*web.Response, error) {
 	if h := r.rememberedHit(i, u); h != nil {
 		u.Hit = hotline.MustMarshal(h)
 	}

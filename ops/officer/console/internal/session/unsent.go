@@ -1,7 +1,7 @@
-// Package unsent keeps what the officer has typed and not sent. A [UnsentForms] holds begun forms on disk
+// Package session keeps what the officer has typed and not sent. A [UnsentForms] holds begun forms on disk
 // (unsent.go), sealed under a key that only the group can give (seal.go). [TypedTexts] holds the words
 // of message boxes and searches in memory (typed.go).
-package unsent
+package session
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package unsent
+package session
 
 import (
 	"net/http"
