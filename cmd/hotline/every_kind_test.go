@@ -16,8 +16,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/network"
-	"example.org/hotline/testnet/posted"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -223,7 +223,7 @@ func newPageLog(t *testing.T) *pageLog {
 	if err := os.WriteFile(l.secret, []byte("whsec_"+strings.Repeat("s", 32)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(posted.WholeRequest(func(_ http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(hazard.WholeRequest(func(_ http.ResponseWriter, r *http.Request) {
 		var p sentPage
 		if err := json.NewDecoder(r.Body).Decode(&p); err != nil {
 			t.Error(err)

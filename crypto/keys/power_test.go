@@ -6,21 +6,21 @@ import (
 	"path/filepath"
 	"testing"
 
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 // Promise: a power cut leaves the old file or the whole new one, and the new one once Create or
 // Replace has returned. A sync that fails is reported.
 func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	path := filepath.Join(disk.Dir, "key")
 	for _, c := range []struct {
-		before powercut.Image
+		before hazard.Image
 		write  func() error
 	}{
 		{nil, func() error { return Write(path, []byte("new")) }},
-		{powercut.Image{"key": []byte("old")}, func() error { return Replace(path, []byte("new"), 0o600) }},
+		{hazard.Image{"key": []byte("old")}, func() error { return Replace(path, []byte("new"), 0o600) }},
 	} {
 		disk.Restart(c.before)
 		for _, image := range disk.During(func() {
@@ -32,7 +32,7 @@ func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 				t.Errorf("a power cut leaves %q", got)
 			}
 		}
-		if got := disk.Cut(powercut.Luck{})["key"]; string(got) != "new" {
+		if got := disk.Cut(hazard.Luck{})["key"]; string(got) != "new" {
 			t.Errorf("a power cut after the write leaves %q", got)
 		}
 		disk.Restart(c.before)
@@ -43,7 +43,7 @@ func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 // Promise: a power cut does not lose a file together with the new folders that hold it.
 func TestNewFoldersSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "party", "group")
 	write := func() error {
 		return errors.Join(MkdirAll(dir, 0o700), Write(filepath.Join(dir, "key"), []byte("new")))
@@ -51,7 +51,7 @@ func TestNewFoldersSurviveAPowerCut(t *testing.T) {
 	if err := write(); err != nil {
 		t.Fatal(err)
 	}
-	if left := disk.Cut(powercut.Luck{}); string(left["party/group/key"]) != "new" {
+	if left := disk.Cut(hazard.Luck{}); string(left["party/group/key"]) != "new" {
 		t.Errorf("a power cut leaves %q", left)
 	}
 	if MkdirAll(filepath.Join(dir, "key"), 0o700) == nil {
@@ -64,7 +64,7 @@ func TestNewFoldersSurviveAPowerCut(t *testing.T) {
 // Promise: on a medium without hard links the copy is synced, or else removed.
 func TestCopyInPlaceOfALinkIsSynced(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	path := filepath.Join(disk.Dir, "key")
 	disk.FailEachSync(func() func() error {
 		return func() error {
@@ -75,7 +75,7 @@ func TestCopyInPlaceOfALinkIsSynced(t *testing.T) {
 			return err
 		}
 	})
-	if got := disk.Cut(powercut.Luck{Name: powercut.Kill.Name})["key"]; string(got) != "new" {
+	if got := disk.Cut(hazard.Luck{Name: hazard.Kill.Name})["key"]; string(got) != "new" {
 		t.Errorf("a power cut leaves %q", got)
 	}
 }

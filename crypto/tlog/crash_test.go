@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/long"
-	"example.org/hotline/testnet/powercut"
 )
 
 var errCrash = errors.New("crash")
@@ -83,8 +83,8 @@ func crashTruncate(t *testing.T, dir string, n, target int) bool {
 }
 
 // drawLuck lets each unsynced change be complete, torn or missing, in any combination.
-func drawLuck(t *rapid.T) powercut.Luck {
-	return powercut.Luck{
+func drawLuck(t *rapid.T) hazard.Luck {
+	return hazard.Luck{
 		Name: func(path string) bool { return rapid.Bool().Draw(t, "name kept "+path) },
 		Content: func(path string, synced, current []byte) []byte {
 			kept := rapid.IntRange(0, len(current)).Draw(t, "kept of "+path)
@@ -102,7 +102,7 @@ func drawLuck(t *rapid.T) powercut.Luck {
 // leave their unsynced changes to the next one.
 func TestLossOfPower(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	rapid.Check(t, func(t *rapid.T) {
 		disk.Restart(nil)
 		var history [][]byte // the allowed contents
@@ -185,12 +185,12 @@ func TestNothingOfRemovedHistorySurvives(t *testing.T) {
 	t.Parallel()
 	const size = 1100
 	files := snapshot(t, storeOf(t, size))
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	mustBeDurable := func() {
 		t.Helper()
-		left := disk.Cut(powercut.Kill)
-		for name := range disk.Cut(powercut.Luck{}) {
+		left := disk.Cut(hazard.Kill)
+		for name := range disk.Cut(hazard.Luck{}) {
 			if _, ok := left[name]; !ok {
 				t.Errorf("a loss of power can bring back %s", name)
 			}

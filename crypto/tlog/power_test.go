@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 // powerSteps reach each way in which a Store syncs. Each begins with a log of 300 synced entries.
@@ -35,7 +35,7 @@ func TestPowerCutBeforeEachSync(t *testing.T) {
 	t.Parallel()
 	ref := newReference(t, 520)
 	files := snapshot(t, storeOf(t, 300))
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	for _, step := range powerSteps {
 		restore(t, dir, files)
@@ -64,7 +64,7 @@ func TestPowerCutBeforeEachSync(t *testing.T) {
 func TestFailedSyncIsReported(t *testing.T) {
 	t.Parallel()
 	files := snapshot(t, storeOf(t, 300))
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	for _, step := range powerSteps {
 		restore(t, dir, files)
@@ -85,13 +85,13 @@ func TestFailedSyncIsReported(t *testing.T) {
 // synced.
 func TestOpenMakesItsEntriesDurable(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	dir := filepath.Join(disk.Dir, "log")
 	s := openStore(t, dir)
 	appendRange(t, s, 0, 300)
 	closeStore(t, s)
 	closeStore(t, openStore(t, dir))
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	checkPrefix(t, openStore(t, dir), newReference(t, 300), 300)
 }
 
@@ -99,7 +99,7 @@ func TestOpenMakesItsEntriesDurable(t *testing.T) {
 // writes two tiles itself instead of 256,000 entries.
 func TestSyncCoversEachFolderOfTiles(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	tiles := []string{tilePath(0, 1999, tileWidth), tilePath(0, 2000, tileWidth)}
 	for _, tile := range tiles {
 		writeFile(t, filepath.Join(disk.Dir, tile), []byte(tile))
@@ -109,7 +109,7 @@ func TestSyncCoversEachFolderOfTiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tile := range tiles {
-		if string(disk.Cut(powercut.Luck{})[tile]) != tile {
+		if string(disk.Cut(hazard.Luck{})[tile]) != tile {
 			t.Errorf("a power cut loses %s", tile)
 		}
 	}
@@ -119,7 +119,7 @@ func TestSyncCoversEachFolderOfTiles(t *testing.T) {
 // Promise: after Finish, all of an archive below its folder tile is durable.
 func TestFinishedArchiveSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	write := func() error {
 		w := NewArchiveWriter(disk.Dir)
 		for i := range 300 {
@@ -131,7 +131,7 @@ func TestFinishedArchiveSurvivesAPowerCut(t *testing.T) {
 	}
 	disk.FailEachSync(func() func() error { return write })
 	// The caller syncs the archive's own folder, after it has added the checkpoint.
-	disk.Restart(disk.Cut(powercut.Luck{Name: func(path string) bool { return path == tileDir }}))
+	disk.Restart(disk.Cut(hazard.Luck{Name: func(path string) bool { return path == tileDir }}))
 	root, _, err := readArchive(os.DirFS(disk.Dir), 300)
 	if err != nil || root != newReference(t, 300).roots[300] {
 		t.Fatalf("the archive has lost entries: %v", err)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 // Promise: a manifest that lists millions of files is refused within 200 MB, with the first of
@@ -15,7 +15,7 @@ func TestLongManifestTakesNoMemory(t *testing.T) {
 	for i := range int64(4_000_000) {
 		said = append(strconv.AppendInt(append(said, "0  "...), i+1, 36), '\n')
 	}
-	greedy.AllocatesWithin(t, "manifest", func() {
+	hazard.AllocatesWithin(t, "manifest", func() {
 		if name := export.FirstDifferingFile(string(said), "0  1\n"); name != "10" {
 			t.Errorf("names %q", name)
 		}

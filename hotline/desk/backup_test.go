@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 // backupSource returns a client whose host has a log of one entry.
@@ -46,14 +46,14 @@ func TestBackupSurvivesAPowerCut(t *testing.T) {
 	defer c.Close()
 	for _, dir := range []string{"backup", "new/folders/backup"} {
 		t.Run(dir, func(t *testing.T) {
-			disk := powercut.WatchDisk(t)
+			disk := hazard.WatchDisk(t)
 			backUp := func() error {
 				_, err := c.Backup(t.Context(), filepath.Join(disk.Dir, dir), log.Public(), map[string][]byte{"XA.cbor": {1}})
 				return err
 			}
 			disk.FailEachSync(func() func() error { return backUp })
-			left := disk.Cut(powercut.Luck{})
-			for name, written := range disk.Cut(powercut.Kill) {
+			left := disk.Cut(hazard.Luck{})
+			for name, written := range disk.Cut(hazard.Kill) {
 				if !bytes.Equal(left[name], written) {
 					t.Errorf("a power cut loses %s", name)
 				}

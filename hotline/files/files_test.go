@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 // Promise: a file is complete only if its content matches its name, however it is split into
@@ -111,7 +111,7 @@ func TestDamagedFileComesAgain(t *testing.T) {
 // Promise: a file that Add has completed survives a power cut, and no cut leaves a part of it under
 // the name of the whole.
 func TestCompleteFileSurvivesAPowerCut(t *testing.T) {
-	disk, content := powercut.WatchDisk(t), []byte("0123456789")
+	disk, content := hazard.WatchDisk(t), []byte("0123456789")
 	f, name := Open(disk.Dir+"/files"), hotline.ID(sha256.Sum256(content))
 	add := func() error {
 		_, err := f.Add(name, uint64(len(content)), 0, content)
@@ -126,7 +126,7 @@ func TestCompleteFileSurvivesAPowerCut(t *testing.T) {
 			t.Errorf("a power cut leaves %q as the whole file", got)
 		}
 	}
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	if _, whole := f.Held(name); !whole || f.Verify(name) != nil {
 		t.Error("a power cut has lost the file")
 	}

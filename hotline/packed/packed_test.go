@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/packed"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 type countingReader struct {
@@ -29,7 +29,7 @@ func (c *countingReader) ReadAt(p []byte, offset int64) (int, error) {
 // number it declares.
 func TestLongIndexIsNotRead(t *testing.T) {
 	for n, maxRead := range map[int]int{11: 4 << 10, 60_000: 140 << 10, 70_000: 4 << 10} {
-		b := greedy.ZIP(n, "", nil)
+		b := hazard.ZIP(n, "", nil)
 		r := &countingReader{ReaderAt: bytes.NewReader(b)}
 		if _, err := packed.OpenZIP(r, int64(len(b)), 10); !errors.Is(err, packed.ErrTooManyEntries) || r.n > maxRead {
 			t.Errorf("%d entries: %v after %d bytes", n, err, r.n)
@@ -39,7 +39,7 @@ func TestLongIndexIsNotRead(t *testing.T) {
 
 // Promise: the limit on the index does not apply to the files.
 func TestArchiveAtTheLimitIsRead(t *testing.T) {
-	b := greedy.ZIP(10, "", bytes.Repeat([]byte("a"), 1<<20))
+	b := hazard.ZIP(10, "", bytes.Repeat([]byte("a"), 1<<20))
 	archive, err := packed.OpenZIP(bytes.NewReader(b), int64(len(b)), 10)
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func TestArchiveAtTheLimitIsRead(t *testing.T) {
 
 // Promise: the same packed bytes are not unpacked for many entries.
 func TestOverlappingFilesAreRefused(t *testing.T) {
-	b := greedy.ZIP(1, "", bytes.Repeat([]byte("a"), 1<<20))
+	b := hazard.ZIP(1, "", bytes.Repeat([]byte("a"), 1<<20))
 	index, end := bytes.LastIndex(b, []byte("PK\x01\x02")), len(b)-22
 	tail := bytes.Clone(b[end:])
 	binary.LittleEndian.PutUint16(tail[10:], 5)
@@ -70,7 +70,7 @@ func TestOverlappingFilesAreRefused(t *testing.T) {
 
 // Promise: a sparse file is known as one, although its type is that of a plain file.
 func TestSparseFileIsRecognised(t *testing.T) {
-	for want, b := range map[bool][]byte{true: greedy.SparseTar(1, 200<<30), false: greedy.Tar(1, tar.TypeReg)} {
+	for want, b := range map[bool][]byte{true: hazard.SparseTar(1, 200<<30), false: hazard.Tar(1, tar.TypeReg)} {
 		h, err := tar.NewReader(bytes.NewReader(b)).Next()
 		if err != nil || !packed.IsFile(h) || packed.IsSparse(h) != want {
 			t.Errorf("%+v, %v: want sparse %v", h, err, want)

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
 
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 // openSmallLog opens the log in dir as a member does, but with segments that are quick to copy.
@@ -37,9 +37,9 @@ func openSmallLog(t *testing.T, dir string, meta types.MetaStore, segmentSize in
 // is cut off on purpose: the next start does not mistake that for damage.
 func TestConfirmedEntriesSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	open := func() (*checksummedLog, func()) { return openSmallLog(t, disk.Dir, new(metadb.BoltMetaDB), 8<<10) }
-	mustReach := func(image powercut.Image, want uint64) {
+	mustReach := func(image hazard.Image, want uint64) {
 		t.Helper()
 		disk.Restart(image)
 		log, closeLog := open()
@@ -54,7 +54,7 @@ func TestConfirmedEntriesSurviveAPowerCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	closeLog()
-	stored := disk.Cut(powercut.Luck{})
+	stored := disk.Cut(hazard.Luck{})
 	disk.Settle() // in time, the last index reaches the disk by itself
 	log, closeLog = open()
 	images := disk.During(func() {
@@ -72,7 +72,7 @@ func TestConfirmedEntriesSurviveAPowerCut(t *testing.T) {
 // Promise: a sync that fails confirms no entry and no cut.
 func TestFailedSyncConfirmsNothing(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	disk.FailEachSync(func() func() error {
 		log, closeLog := openSmallLog(t, disk.Dir, new(metadb.BoltMetaDB), 8<<10)
 		return func() error {
@@ -103,7 +103,7 @@ func (m unwritableMeta) CommitState(s types.PersistentState) error {
 // have left it in the page cache only, and the metadata must not call a lost segment sealed.
 func TestSegmentIsSyncedBeforeItCountsAsSealed(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	meta := unwritableMeta{new(metadb.BoltMetaDB), make(chan struct{})}
 	log, closeLog := openSmallLog(t, disk.Dir, meta, smallSegment)
 	disk.Settle()
@@ -116,7 +116,7 @@ func TestSegmentIsSyncedBeforeItCountsAsSealed(t *testing.T) {
 	closeLog()
 	_, closeLog = openSmallLog(t, disk.Dir, new(metadb.BoltMetaDB), smallSegment)
 	closeLog()
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	log, _ = openSmallLog(t, disk.Dir, new(metadb.BoltMetaDB), smallSegment)
 	last, err := log.LastIndex()
 	if err = errors.Join(err, log.verifyAll()); err != nil || last != 20 {
@@ -127,7 +127,7 @@ func TestSegmentIsSyncedBeforeItCountsAsSealed(t *testing.T) {
 // Promise: before a member can vote, a power cut no longer loses the folders that hold its vote.
 func TestFoldersAreDurableBeforeTheFirstVote(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	cfg := newGroup(t).prepare("XA-N1").cfg
 	cfg.Dir = filepath.Join(disk.Dir, "raft")
 	if err := cfg.applyDefaults(); err != nil {
@@ -142,7 +142,7 @@ func TestFoldersAreDurableBeforeTheFirstVote(t *testing.T) {
 	m := newMember(cfg)
 	err := m.start() // Open would start it on a goroutine that the disk does not see
 	close(m.started)
-	image := disk.Cut(powercut.Luck{})
+	image := disk.Cut(hazard.Luck{})
 	if err := errors.Join(err, m.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -154,11 +154,11 @@ func TestFoldersAreDurableBeforeTheFirstVote(t *testing.T) {
 // Promise: a finished snapshot survives a power cut, also the first one of a seeded member.
 func TestSnapshotSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk, log := powercut.WatchDisk(t), slog.New(slog.DiscardHandler)
+	disk, log := hazard.WatchDisk(t), slog.New(slog.DiscardHandler)
 	disk.FailEachSync(func() func() error {
 		return func() error { return Seed(disk.Dir, Server{ID: "a", Address: "a"}, strings.NewReader("state"), log) }
 	})
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	snapshots, err := openSnapshots(disk.Dir, newRaftLogger(log, "raft"), new(trips).memberStopper())
 	if err != nil {
 		t.Fatal(err)
@@ -171,13 +171,13 @@ func TestSnapshotSurvivesAPowerCut(t *testing.T) {
 // Promise: a new segment has a durable name and size, since later syncs cover only its data.
 func TestNewSegmentSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	f, err := segmentFS{fs.New()}.Create(disk.Dir, "segment", smallSegment)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if size := len(disk.Cut(powercut.Luck{})["segment"]); size != smallSegment {
+	if size := len(disk.Cut(hazard.Luck{})["segment"]); size != smallSegment {
 		t.Errorf("a power cut leaves %d bytes", size)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 func openStore(t *testing.T, dir string) *Store {
@@ -50,7 +50,7 @@ func (f firstEntry) create(dir string, size uint64, root tlog.Hash) error {
 // power cut, or else the caller gets an error.
 func TestEntriesThatRaftLacksSurviveAPowerCut(t *testing.T) {
 	t.Parallel()
-	log, disk := newFirstEntry(t, "XA"), powercut.WatchDisk(t)
+	log, disk := newFirstEntry(t, "XA"), hazard.WatchDisk(t)
 	var s *Store
 	for _, c := range []struct {
 		name    string
@@ -81,7 +81,7 @@ func TestEntriesThatRaftLacksSurviveAPowerCut(t *testing.T) {
 			c.prepare()
 			return c.act
 		})
-		image := disk.Cut(powercut.Luck{})
+		image := disk.Cut(hazard.Luck{})
 		_ = s.Close() // it may be closed
 		disk.Restart(image)
 		if s = openStore(t, disk.Dir); s.Size() != c.size {
@@ -122,10 +122,10 @@ func TestEntriesWithAnotherRootAreRefused(t *testing.T) {
 // Promise: history that was fetched but not yet checked is dropped after a power cut.
 func TestUncheckedHistoryIsDroppedAfterAPowerCut(t *testing.T) {
 	t.Parallel()
-	ours, other, disk := newFirstEntry(t, "XA"), newFirstEntry(t, "XB"), powercut.WatchDisk(t)
+	ours, other, disk := newFirstEntry(t, "XA"), newFirstEntry(t, "XB"), hazard.WatchDisk(t)
 	s := openStore(t, disk.Dir)
 	must(t, s.Restore(bytes.NewReader(ours.snapshot)), s.files.Append(other.entries...), s.Close())
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	s = openStore(t, disk.Dir)
 	must(t, s.Restore(bytes.NewReader(ours.snapshot)))
 	if from, to, behind := s.Missing(); from != 0 || to != 1 || !behind {
@@ -136,15 +136,15 @@ func TestUncheckedHistoryIsDroppedAfterAPowerCut(t *testing.T) {
 // Promise: a durable Replace leaves the old file or the new one, and the new one once it returns.
 func TestReplacedFileSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	replace := func() error { return Replace(filepath.Join(disk.Dir, "file"), []byte("new"), true) }
-	disk.Restart(powercut.Image{"file": []byte("old")})
+	disk.Restart(hazard.Image{"file": []byte("old")})
 	for _, image := range disk.During(func() { must(t, replace()) }) {
 		if got := string(image["file"]); got != "old" && got != "new" {
 			t.Errorf("a power cut leaves %q", got)
 		}
 	}
-	if got := disk.Cut(powercut.Luck{})["file"]; string(got) != "new" {
+	if got := disk.Cut(hazard.Luck{})["file"]; string(got) != "new" {
 		t.Errorf("a power cut after Replace leaves %q", got)
 	}
 	disk.FailEachSync(func() func() error { return replace })
@@ -153,15 +153,15 @@ func TestReplacedFileSurvivesAPowerCut(t *testing.T) {
 // Promise: a flushed part of the index survives a power cut whole, and is not built again.
 func TestFlushedIndexSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
-	disk := powercut.WatchDisk(t)
-	disk.Restart(powercut.Image{"index/": nil})
+	disk := hazard.WatchDisk(t)
+	disk.Restart(hazard.Image{"index/": nil})
 	disk.FailEachSync(func() func() error {
 		x := opened(t, disk.Dir, 0)
 		t.Cleanup(func() { _ = x.close() })
 		must(t, addRange(x, 0, 5))
 		return x.flush
 	})
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	x := opened(t, disk.Dir, 5)
 	holds(t, x, 5)
 	must(t, x.close())

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/ops/party/recovery"
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 func unsealed(b []byte) ([]byte, error) { return b, nil }
@@ -47,7 +47,7 @@ func TestBackupOfAnotherHistoryIsRefused(t *testing.T) {
 // Promise: a restored data directory survives a power cut with its entries, and never appears
 // without the mark that keeps the node from signing.
 func TestRestoredDirectorySurvivesAPowerCut(t *testing.T) {
-	b, disk, log := backupOfOneEntry(t), powercut.WatchDisk(t), slog.New(slog.DiscardHandler)
+	b, disk, log := backupOfOneEntry(t), hazard.WatchDisk(t), slog.New(slog.DiscardHandler)
 	data := filepath.Join(disk.Dir, "data")
 	for _, image := range disk.During(func() {
 		err := errors.Join(b.loadAndVerifyState(b.dir, unsealed), b.loadAndVerifyEntries(b.dir),
@@ -62,7 +62,7 @@ func TestRestoredDirectorySurvivesAPowerCut(t *testing.T) {
 			t.Fatalf("a power cut leaves a directory with the mark: %v, with Raft's folder: %v", marked, hasRaft)
 		}
 	}
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	s, err := store.Open(data, log, func([]ledger.Effect) {}, func() {})
 	if err != nil {
 		t.Fatal(err)
@@ -78,9 +78,9 @@ func TestRestoredDirectorySurvivesAPowerCut(t *testing.T) {
 
 // Promise: the leave to found a group survives a power cut, so that the next start can try again.
 func TestLeaveToFoundSurvivesAPowerCut(t *testing.T) {
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	err := writeBootstrapMarker(&config.Config{Data: disk.Dir})
-	if _, kept := disk.Cut(powercut.Luck{})[foundMark]; !kept || err != nil {
+	if _, kept := disk.Cut(hazard.Luck{})[foundMark]; !kept || err != nil {
 		t.Errorf("the mark is lost: %v", err)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/node"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/posted"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/virtual"
 )
 
@@ -140,10 +140,10 @@ func (s *simulation) newHost() string {
 func serveHTTP(t *testing.T, handler http.HandlerFunc) *httptest.Server {
 	var server *httptest.Server
 	if s := simulationOf(t); s != nil {
-		server = &httptest.Server{Listener: s.listen(), Config: &http.Server{Handler: posted.WholeRequest(handler)}}
+		server = &httptest.Server{Listener: s.listen(), Config: &http.Server{Handler: hazard.WholeRequest(handler)}}
 		server.Start()
 	} else {
-		server = httptest.NewServer(posted.WholeRequest(handler))
+		server = httptest.NewServer(hazard.WholeRequest(handler))
 	}
 	t.Cleanup(server.Close)
 	return server

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -36,7 +36,7 @@ func TestLongListIsRefusedCheaply(t *testing.T) {
 			}
 			a[test.field] = append(a[test.field], item)
 		}
-		greedy.AllocatesWithin(t, test.field, func() {
+		hazard.AllocatesWithin(t, test.field, func() {
 			in, err := form.Parse(form.Of(test.kind), "", a, s.Convention(), s.Time())
 			if err == nil {
 				_, err = s.Composer().compose(history.Material{Case: history.OfHit("XA", nil)}).Compose(in)

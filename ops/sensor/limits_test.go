@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -36,9 +36,9 @@ func namelessFiles(t *testing.T, n int, content []byte) []byte {
 // Promise: a feed or a report that asks for much work is refused with the limit, and within 200 MB.
 func TestWorkIsLimited(t *testing.T) {
 	quick.Omit(t, "reads files that ask for much work")
-	greedy.SkipUnderRace(t)
+	hazard.SkipUnderRace(t)
 	many := func(head, part string, n int, tail string) []byte {
-		return greedy.Gzip([]byte(head + strings.Repeat(part, n) + tail))
+		return hazard.Gzip([]byte(head + strings.Repeat(part, n) + tail))
 	}
 	const indicator = `{"type":"indicator","id":"i","pattern":"`
 	const both = SourceSuricata + " " + SourceSTIX
@@ -47,13 +47,13 @@ func TestWorkIsLimited(t *testing.T) {
 		file          []byte
 		want          string
 	}{
-		{"sparse tar", SourceSuricata, greedy.SparseTar(1, 200<<30), "more than 8 GiB"},
-		{"sparse files", SourceSuricata, greedy.SparseTar(100, 20<<20), "more than 200 times"},
-		{"sparse tar", SourceSTIX, greedy.SparseTar(1, 200<<30), "larger than 64 MiB"},
-		{"ZIP index", both, greedy.ZIP(10_001, "", nil), "more than 10000 files"},
-		{"tar of files", both, greedy.Tar(10_001, tar.TypeReg), "more than 10000 files"},
-		{"tar of folders", SourceSuricata, greedy.Tar(10_001, tar.TypeDir), "more than 10000 files"},
-		{"inner archives", SourceSTIX, namelessFiles(t, 100, append(greedy.Tar(1, tar.TypeDir), make([]byte, 1<<20)...)),
+		{"sparse tar", SourceSuricata, hazard.SparseTar(1, 200<<30), "more than 8 GiB"},
+		{"sparse files", SourceSuricata, hazard.SparseTar(100, 20<<20), "more than 200 times"},
+		{"sparse tar", SourceSTIX, hazard.SparseTar(1, 200<<30), "larger than 64 MiB"},
+		{"ZIP index", both, hazard.ZIP(10_001, "", nil), "more than 10000 files"},
+		{"tar of files", both, hazard.Tar(10_001, tar.TypeReg), "more than 10000 files"},
+		{"tar of folders", SourceSuricata, hazard.Tar(10_001, tar.TypeDir), "more than 10000 files"},
+		{"inner archives", SourceSTIX, namelessFiles(t, 100, append(hazard.Tar(1, tar.TypeDir), make([]byte, 1<<20)...)),
 			"larger than 64 MiB"},
 		{"depth", SourceMISP, many("", "[", 100, ""), "more than 64 levels"},
 		{"values", SourceMISP, many("", "0 ", 8<<20, ""), "more than 1000000 elements"},
@@ -70,7 +70,7 @@ func TestWorkIsLimited(t *testing.T) {
 			var r Report
 			var err error
 			territory := mustPrefixes(t, "198.51.100.0/24")
-			greedy.AllocatesWithin(t, source+" "+c.name, func() { r, err = Read(source, bytes.NewReader(c.file), territory, Options{}) })
+			hazard.AllocatesWithin(t, source+" "+c.name, func() { r, err = Read(source, bytes.NewReader(c.file), territory, Options{}) })
 			if got := fmt.Sprint(err, r.Problems); !strings.Contains(got, c.want) {
 				t.Errorf("%s %s: %.200s, want %q", source, c.name, got, c.want)
 			}
@@ -85,7 +85,7 @@ func TestLongLineOfNetworksIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	greedy.AllocatesWithin(t, "line", func() { _, err = ReadNetworksOf(name, "XB") })
+	hazard.AllocatesWithin(t, "line", func() { _, err = ReadNetworksOf(name, "XB") })
 	if !strings.Contains(fmt.Sprint(err), "line 1: longer than 65536 bytes") {
 		t.Errorf("got %.200v", err)
 	}

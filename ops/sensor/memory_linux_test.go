@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -75,7 +75,7 @@ func TestDenseReportStaysWithin200MB(t *testing.T) {
 		readAndPrintPeak(t, source, path)
 		return
 	}
-	greedy.SkipUnderRace(t)
+	hazard.SkipUnderRace(t)
 	peak, _ := largeReport{"", SourceSTIX, stixHead, `{"type":"ipv4-addr"}`, "]}", 499_000, tooMuch}.check(t)
 	t.Logf("%d MB", peak/1e6)
 }
@@ -109,7 +109,7 @@ func (c largeReport) check(t testing.TB) (peak int, used time.Duration) {
 	out, err := cmd.CombinedOutput()
 	var kiB int
 	_, _ = fmt.Sscan(string(out), &kiB)
-	most := int64(greedy.MaxAllocated)
+	most := int64(hazard.MaxAllocated)
 	if size, _ := f.Seek(0, io.SeekCurrent); strings.HasPrefix(c.name, "most ") {
 		most = max(most, 16*size)
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -51,7 +51,7 @@ func TestFeedNoticesThatItsFileIsGone(t *testing.T) {
 	compress := func(s *rotation) {
 		data, err := os.ReadFile(s.path + ".1")
 		must(err)
-		s.append(s.path+".1.gz", string(greedy.Gzip(data)))
+		s.append(s.path+".1.gz", string(hazard.Gzip(data)))
 		must(os.Remove(s.path + ".1"))
 	}
 	overtakeCopy := func(s *rotation) {
@@ -252,7 +252,7 @@ func TestEmptyTAXIIAnswerIsNoError(t *testing.T) {
 func TestCountlessPackedRecordsAreRefusedEarly(t *testing.T) {
 	quick.Omit(t, "unpacks a large file")
 	const records = 2_000_000
-	file := greedy.Gzip(bytes.Repeat([]byte("{}\n"), records))
+	file := hazard.Gzip(bytes.Repeat([]byte("{}\n"), records))
 	for _, source := range []string{SourceSuricata, SourceZeek} {
 		r, err := Read(source, bytes.NewReader(file), territoryXA(t), Options{})
 		if !strings.Contains(fmt.Sprint(err), "unpack it first") || r.Lines > records/4 {

@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 func nodesOf(t *testing.T, dir string) string {
@@ -217,7 +217,7 @@ func TestManyAddressesAreRefusedCheaply(t *testing.T) {
 	for i := range 20_000 {
 		addresses = append(addresses, fmt.Sprintf("10.0.%d.%d", i/256, i%256))
 	}
-	greedy.AllocatesWithin(t, "node add", func() {
+	hazard.AllocatesWithin(t, "node add", func() {
 		c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now}
 		_, err := c.AddNodes(Addition{Addresses: addresses})
 		if err == nil || fault.Explain(err).Code != string(hotline.CodeDocument) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 // outlookDirectory returns a compound file that is all directory, in sectors of 4096 bytes.
@@ -32,16 +32,16 @@ func outlookDirectory(sectors int) []byte {
 func TestWorkIsLimited(t *testing.T) {
 	const mixed = "Content-Type: multipart/mixed; boundary=b\n\n"
 	many := func(head, line string, n int) []byte { return []byte(head + strings.Repeat(line, n)) }
-	hole := bytes.Repeat(greedy.Gzip(make([]byte, 1<<20)), 30)
+	hole := bytes.Repeat(hazard.Gzip(make([]byte, 1<<20)), 30)
 	for _, c := range []struct {
 		name string
 		file []byte
 		want string
 	}{
-		{"sparse tar", greedy.SparseTar(100, 200<<30), "larger than 32 MiB"},
-		{"ZIP index", greedy.ZIP(65_000, "", nil), "more than 4096 parts"},
-		{"ZIP behind a program", append([]byte("MZ"), greedy.ZIP(65_000, "", nil)...), "more than 4096 parts"},
-		{"unpacked size", greedy.ZIP(10, "", hole), "more than 128 MiB"},
+		{"sparse tar", hazard.SparseTar(100, 200<<30), "larger than 32 MiB"},
+		{"ZIP index", hazard.ZIP(65_000, "", nil), "more than 4096 parts"},
+		{"ZIP behind a program", append([]byte("MZ"), hazard.ZIP(65_000, "", nil)...), "more than 4096 parts"},
+		{"unpacked size", hazard.ZIP(10, "", hole), "more than 128 MiB"},
 		{"header of a part", many(mixed+"--b\n", "a:\n", 2<<20), "incomplete or damaged"},
 		{"headers of parts", many(mixed, "--b\n"+strings.Repeat("a:\n", 2000)+"\nx\n", 2000), "200000 header fields"},
 		{"headers of mails", many("", "From x\nFrom: x\n"+strings.Repeat("a:\n", 340_000)+"\n", 8), "200000 header fields"},
@@ -52,7 +52,7 @@ func TestWorkIsLimited(t *testing.T) {
 	} {
 		path := fileOf(t, c.file)
 		var got Content
-		greedy.AllocatesWithin(t, c.name, func() { got = Read(path) })
+		hazard.AllocatesWithin(t, c.name, func() { got = Read(path) })
 		if !strings.Contains(fmt.Sprint(got.Faults), c.want) {
 			t.Errorf("%s: faults %.300v, want %q", c.name, got.Faults, c.want)
 		}

@@ -10,7 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/ipaddr"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 var (
@@ -238,7 +238,7 @@ func TestUntidyFilesGiveTheSameLists(t *testing.T) {
 	inUTF16 := "\xff\xfe" + strings.Join(strings.Split(log, ""), "\x00") + "\x00"
 	for name, file := range map[string]string{
 		"plain":           log,
-		"gzip":            string(greedy.Gzip([]byte(log))),
+		"gzip":            string(hazard.Gzip([]byte(log))),
 		"CR LF":           strings.ReplaceAll(log, "\n", "\r\n"),
 		"CR":              strings.ReplaceAll(log, "\n", "\r"),
 		"byte order mark": "\ufeff" + log,

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 // syntaxes has a text for each way in which one can grow. The middle is repeated, with a new number
@@ -47,7 +47,7 @@ func grown(parts [3]string, n int) string {
 
 // Promise: ten times the input takes about ten times the allocations, in each syntax.
 func TestWorkGrowsWithTheText(t *testing.T) {
-	greedy.SkipUnderRace(t)
+	hazard.SkipUnderRace(t)
 	for name, parts := range syntaxes {
 		cost := func(n int) (count, bytes float64) {
 			text := grown(parts, n)

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/split"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -159,8 +159,8 @@ func (e *endless) Read(p []byte) (int, error) {
 
 // Promise: a log is refused as soon as it passes a limit, also a packed one, in little memory.
 func TestStreamLimits(t *testing.T) {
-	greedy.SkipUnderRace(t)
-	packed := string(greedy.Gzip([]byte(strings.Repeat("x", 1<<20))))
+	hazard.SkipUnderRace(t)
+	packed := string(hazard.Gzip([]byte(strings.Repeat("x", 1<<20))))
 	for name, c := range map[string]struct {
 		log  io.Reader
 		want error
@@ -169,9 +169,9 @@ func TestStreamLimits(t *testing.T) {
 		"one line":      {&endless{text: strings.Repeat("x", 1<<16)}, split.ErrTooLarge},
 		"a packed line": {&endless{text: packed}, split.ErrTooLarge},
 		"half packed":   {strings.NewReader(packed[:len(packed)/2]), split.ErrDamaged},
-		"ZIP":           {strings.NewReader(string(greedy.ZIP(1, ".log", nil))), split.ErrNotText},
+		"ZIP":           {strings.NewReader(string(hazard.ZIP(1, ".log", nil))), split.ErrNotText},
 	} {
-		greedy.AllocatesWithin(t, name, func() {
+		hazard.AllocatesWithin(t, name, func() {
 			if _, _, err := streamOf(t.Context(), c.log); !errors.Is(err, c.want) {
 				t.Errorf("%s: got %v, want %v", name, err, c.want)
 			}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/hazard"
 )
 
 func numbered(n int, format string) string {
@@ -39,7 +39,7 @@ func TestWorkIsLimited(t *testing.T) {
 			} `toml:"row"`
 		}
 		var err error
-		greedy.AllocatesWithin(t, c.name, func() { _, err = strict.Read([]byte(c.text), 8<<20, &into) })
+		hazard.AllocatesWithin(t, c.name, func() { _, err = strict.Read([]byte(c.text), 8<<20, &into) })
 		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: %.300v, want %q", c.name, err, c.want)
 		}

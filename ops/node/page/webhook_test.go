@@ -20,7 +20,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/posted"
+	"example.org/hotline/testnet/hazard"
 )
 
 // received is one request at the test's server.
@@ -34,7 +34,7 @@ type received struct {
 func receiver(t *testing.T, id identity, status int) (url string, got chan received) {
 	t.Helper()
 	got = make(chan received, 8)
-	s := httptest.NewUnstartedServer(posted.WholeRequest(func(w http.ResponseWriter, r *http.Request) {
+	s := httptest.NewUnstartedServer(hazard.WholeRequest(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err != nil || r.Method != http.MethodPost {
 			t.Errorf("%s: %v", r.Method, err)

@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/posted"
+	"example.org/hotline/testnet/hazard"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -50,7 +50,7 @@ func newPagedBed(t *testing.T, change func(*hotline.Convention), channels ...con
 		change(&c)
 		hotlinetest.Amend(nil, &c, b.XA, b.XB, n.XC)
 	}
-	hook := httptest.NewServer(posted.WholeRequest(func(_ http.ResponseWriter, r *http.Request) {
+	hook := httptest.NewServer(hazard.WholeRequest(func(_ http.ResponseWriter, r *http.Request) {
 		var page sentPage
 		if err := json.NewDecoder(r.Body).Decode(&page); err != nil {
 			t.Error(err)

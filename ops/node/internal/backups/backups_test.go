@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/powercut"
+	"example.org/hotline/testnet/hazard"
 )
 
 // sample describes a backup. Its entries from index forkAt on, unless that is 0, are those of
@@ -287,7 +287,7 @@ func TestStreamPassesOnlyWholeAnswers(t *testing.T) {
 
 // Promise: a backup that was added survives a power cut, since older ones are pruned next.
 func TestAddedBackupSurvivesAPowerCut(t *testing.T) {
-	disk := powercut.WatchDisk(t)
+	disk := hazard.WatchDisk(t)
 	f := Folder(disk.Dir)
 	tested := filepath.Join(f.Scratch(), "tested")
 	if err := os.MkdirAll(tested, 0o700); err != nil {
@@ -298,7 +298,7 @@ func TestAddedBackupSurvivesAPowerCut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	disk.Restart(disk.Cut(powercut.Luck{}))
+	disk.Restart(disk.Cut(hazard.Luck{}))
 	if _, err := os.Stat(dir); err != nil {
 		t.Error(err)
 	}

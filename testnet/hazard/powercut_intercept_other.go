@@ -1,6 +1,6 @@
 //go:build !linux
 
-package powercut
+package hazard
 
 import (
 	"io/fs"

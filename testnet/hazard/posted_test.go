@@ -1,4 +1,4 @@
-package posted
+package hazard
 
 import (
 	"io"

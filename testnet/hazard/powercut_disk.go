@@ -1,11 +1,11 @@
-// Package powercut shows a test what a power cut would leave of a folder. It learns of each sync
+// Package hazard shows a test what a power cut would leave of a folder. It learns of each sync
 // from the kernel, so the code under test needs no hook, and cannot claim a sync that it has not
 // made. It works on Linux; elsewhere the test skips, or fails if HOTLINE_POWER_CUTS_REQUIRED is
 // set.
 //
 // A sync of a file saves its content. A sync of a folder saves its names. Everything else may be
 // lost, or may have reached the disk by luck.
-package powercut
+package hazard
 
 import (
 	"bytes"

@@ -1,6 +1,6 @@
-// Package greedy makes small files that ask their reader for much work, and checks what reading
+// Package hazard makes small files that ask their reader for much work, and checks what reading
 // them allocates.
-package greedy
+package hazard
 
 import (
 	"archive/tar"

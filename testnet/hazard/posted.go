@@ -1,5 +1,5 @@
-// Package posted helps the web servers with which tests receive pages.
-package posted
+// Package hazard helps the web servers with which tests receive pages.
+package hazard
 
 import (
 	"bytes"
