@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 )
 
 // Promise: an adviser reads one case and no other, and an outsider verifies the adviser's finding
@@ -23,7 +23,7 @@ func TestAdviserReadsOneCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	work, bin := t.TempDir(), t.TempDir()
-	check(t, builds.BuildPrograms(t.Context(), bin, "hotline", "hotlined", "hotline-audit"))
+	check(t, network.BuildPrograms(t.Context(), bin, "hotline", "hotlined", "hotline-audit"))
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", filepath.Join(root, "testnet/testdata/adviser.sh"))

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 )
@@ -107,7 +106,7 @@ func TestCeilingStopsNoOutput(t *testing.T) {
 	t.Cleanup(func() { check(t, w.Close()) })
 	x := &team{xa: w.Party("XA"), xb: w.Party("XB"), program: filepath.Join(t.TempDir(), "hotline")}
 	check(t, w.Start(t.Context()))
-	check(t, builds.BuildPrograms(t.Context(), filepath.Dir(x.program), "hotline"))
+	check(t, network.BuildPrograms(t.Context(), filepath.Dir(x.program), "hotline"))
 	check(t, w.Ready(t.Context()))
 
 	var cases []*takenBack

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/conform"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -50,7 +49,7 @@ func TestSecondImplementation(t *testing.T) {
 
 // buildWithPeers builds programs of this module, the peer, and the peer with the planted faults.
 func buildWithPeers(t *testing.T, programs, source, overlay string) programFolder {
-	if err := builds.DependOnSources(".."); err != nil {
+	if err := network.DependOnSources(".."); err != nil {
 		t.Fatal(err)
 	}
 	bin := programFolder(t.TempDir())

@@ -27,7 +27,6 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
 
@@ -123,7 +122,7 @@ func start(t *testing.T, bin string) *crawl {
 		reached: map[string]bool{}, mislabelled: map[string]bool{}}
 	if c.bin == "" {
 		c.bin = t.TempDir()
-		if err := builds.BuildPrograms(t.Context(), c.bin, "hotline", "hotlined", "hotline-audit"); err != nil {
+		if err := network.BuildPrograms(t.Context(), c.bin, "hotline", "hotlined", "hotline-audit"); err != nil {
 			t.Fatal(err)
 		}
 	}

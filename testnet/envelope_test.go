@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 )
@@ -21,7 +20,7 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 	t.Parallel() // mostly waits for elections
 	long.Test(t, "starts six processes and waits for elections")
 	bin := t.TempDir()
-	if err := builds.BuildPrograms(t.Context(), bin, "hotline", "hotline-audit"); err != nil {
+	if err := network.BuildPrograms(t.Context(), bin, "hotline", "hotline-audit"); err != nil {
 		t.Fatal(err)
 	}
 	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: network.DemoTerms(), Relay: true})

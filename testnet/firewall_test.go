@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/netns"
@@ -117,7 +116,7 @@ func rerunInNamespace(t *testing.T) {
 		t.Skip(err)
 	}
 	program := filepath.Join(t.TempDir(), "hotline")
-	if err := builds.BuildPrograms(t.Context(), filepath.Dir(program), "hotline"); err != nil {
+	if err := network.BuildPrograms(t.Context(), filepath.Dir(program), "hotline"); err != nil {
 		t.Fatal(err)
 	}
 	cmd := newNamespace(t, "internet").Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=5m")

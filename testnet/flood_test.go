@@ -22,7 +22,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/light"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -56,8 +55,8 @@ func TestFloodFromManyStates(t *testing.T) {
 	old, current := t.TempDir(), t.TempDir()
 	programs := floodTrial{T: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	programs.must(builds.BuildCommit(t.Context(), old, lastWithoutFloods, "testnet", "hotline"))
-	programs.must(builds.BuildWithEdits(t.Context(), current, nil, "hotline"))
+	programs.must(network.BuildCommit(t.Context(), old, lastWithoutFloods, "testnet", "hotline"))
+	programs.must(network.BuildWithEdits(t.Context(), current, nil, "hotline"))
 	for name, play := range map[string]func(*floodTrial){"twelve": askTwelveStates, "forty": askFortyStates} {
 		t.Run(name, func(t *testing.T) {
 			f := programs

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -68,7 +67,7 @@ func (a *amendment) warnAndAnswer(desk string, from, to *network.Party, words st
 // needCommit skips a test that builds an older release, if the sources came without git's history.
 func needCommit(t *testing.T, commit string) {
 	t.Helper()
-	err := builds.CheckCommit(commit)
+	err := network.CheckCommit(commit)
 	if err != nil && os.Getenv("HOTLINE_HISTORY_REQUIRED") != "" {
 		t.Fatal(err)
 	}
@@ -80,14 +79,14 @@ func needCommit(t *testing.T, commit string) {
 // startMixed starts a network in which all nodes run the last release, except XB-1, which follows
 // the sensor.
 func startMixed(t *testing.T, suite uint64, terms hotline.Terms) *amendment {
-	needCommit(t, builds.LastRelease)
+	needCommit(t, network.LastRelease)
 	dir, ctx := t.TempDir(), t.Context()
 	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
 	a := &amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	a.must(builds.BuildCommit(ctx, old, builds.LastRelease, "testnet", "hotline"))
+	a.must(network.BuildCommit(ctx, old, network.LastRelease, "testnet", "hotline"))
 	a.must(os.Mkdir(current, 0o700))
-	a.must(builds.BuildWithEdits(ctx, current, nil, "hotline"))
+	a.must(network.BuildWithEdits(ctx, current, nil, "hotline"))
 
 	begin := time.Now()
 	w, err := network.New(network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,

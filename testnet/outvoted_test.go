@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/audit/render"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/faults"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -38,8 +37,8 @@ func TestOutvotedState(t *testing.T) {
 	old, current := t.TempDir(), t.TempDir()
 	programs := amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	programs.must(builds.BuildCommit(t.Context(), old, release09, "testnet", "hotline"))
-	programs.must(builds.BuildWithEdits(t.Context(), current, nil, "hotline"))
+	programs.must(network.BuildCommit(t.Context(), old, release09, "testnet", "hotline"))
+	programs.must(network.BuildWithEdits(t.Context(), current, nil, "hotline"))
 	t.Run("scripts", func(t *testing.T) { foundByScripts(t, programs) })
 	for _, c := range []struct {
 		name  string

@@ -6,19 +6,19 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/departures"
 	"example.org/hotline/testnet/lifetime"
+	"example.org/hotline/testnet/network"
 )
 
 // TestEditsFitTheSources fails before any build if a changed source no longer fits an edit.
 func TestEditsFitTheSources(t *testing.T) {
-	root, err := builds.ModuleDir(t.Context())
+	root, err := network.ModuleDir(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, edits := range [][]builds.Edit{departures.Edits, lifetime.Edits} {
-		if _, err := builds.WriteOverlay(root, t.TempDir(), edits); err != nil {
+	for _, edits := range [][]network.Edit{departures.Edits, lifetime.Edits} {
+		if _, err := network.WriteOverlay(root, t.TempDir(), edits); err != nil {
 			t.Error(err)
 		}
 	}
@@ -31,21 +31,21 @@ func TestEditThatDoesNotFitIsNamed(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "a.go"), []byte("one two two"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for want, e := range map[string]builds.Edit{
+	for want, e := range map[string]network.Edit{
 		"a.go holds 0 times":        {"a.go", "three", "3"},
 		"a.go holds 2 times":        {"a.go", "two", "2"},
 		"a.go is there already":     {"a.go", "", "package a"},
 		"no such file":              {"b.go", "one", "1"},
 		"adapt the edit in testnet": {"a.go", "four", "4"},
 	} {
-		if _, err := builds.WriteOverlay(root, t.TempDir(),
-			[]builds.Edit{e}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := network.WriteOverlay(root, t.TempDir(),
+			[]network.Edit{e}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}
 	dir := t.TempDir()
-	if _, err := builds.WriteOverlay(root, dir,
-		[]builds.Edit{{"a.go", "one", "1"}, {"a.go", "1 two", "3"}, {"b/c.go", "", "new"}}); err != nil {
+	if _, err := network.WriteOverlay(root, dir,
+		[]network.Edit{{"a.go", "one", "1"}, {"a.go", "1 two", "3"}, {"b/c.go", "", "new"}}); err != nil {
 		t.Fatal(err)
 	}
 	for file, want := range map[string]string{"a.go": "3 two", "b-c.go": "new"} {

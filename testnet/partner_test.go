@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/setup"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/partner"
 )
 
@@ -77,7 +77,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	long.Test(t, "builds and runs a whole daemon")
 	dir := t.TempDir()
 	program := filepath.Join(dir, "hotlined")
-	if err := builds.BuildPrograms(t.Context(), dir, "hotlined"); err != nil {
+	if err := network.BuildPrograms(t.Context(), dir, "hotlined"); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

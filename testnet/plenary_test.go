@@ -18,7 +18,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/verifier"
@@ -35,7 +34,7 @@ type plenary struct {
 
 func newPlenary(t *testing.T, parties int, suite uint64) *plenary {
 	p := &plenary{t: t, bin: t.TempDir()}
-	if err := builds.BuildPrograms(t.Context(), p.bin, "hotline", "hotline-audit"); err != nil {
+	if err := network.BuildPrograms(t.Context(), p.bin, "hotline", "hotline-audit"); err != nil {
 		t.Fatal(err)
 	}
 	terms, _ := hotline.Profile("standard")

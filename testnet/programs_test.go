@@ -16,7 +16,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 )
@@ -46,7 +45,7 @@ func TestResponseTeam(t *testing.T) {
 	x := &team{xa: w.Party("XA"), xb: w.Party("XB"), program: filepath.Join(t.TempDir(), "hotline")}
 	x.reader = x.xb.Officer("P1").Home
 	check(t, w.Start(t.Context()))
-	check(t, builds.BuildPrograms(t.Context(), filepath.Dir(x.program), "hotline"))
+	check(t, network.BuildPrograms(t.Context(), filepath.Dir(x.program), "hotline"))
 	check(t, w.Ready(t.Context()))
 
 	t.Run("the program of the guide", x.checkGuide)

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 )
@@ -37,7 +36,7 @@ func TestNoStaleAnswerPasses(t *testing.T) {
 	}
 	if program == "" {
 		program = filepath.Join(t.TempDir(), "hotline")
-		check(t, builds.BuildPrograms(t.Context(), filepath.Dir(program), "hotline"))
+		check(t, network.BuildPrograms(t.Context(), filepath.Dir(program), "hotline"))
 	}
 	w, err := network.New(options)
 	check(t, err)

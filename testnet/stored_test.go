@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/testnet/builds"
+	"example.org/hotline/testnet/network"
 )
 
 var checksStored = flag.Bool("stored", false, "build the last release, and open what it stores")
@@ -31,13 +31,13 @@ func TestStoredDataOfTheLastRelease(t *testing.T) {
 	if !*checksStored {
 		t.Skip("builds the last release from git's history: run .ci/run stored")
 	}
-	if err := builds.CheckCommit(builds.LastRelease); err != nil {
+	if err := network.CheckCommit(network.LastRelease); err != nil {
 		t.Fatalf("the last release cannot be built, so its data cannot be checked: %v", err)
 	}
 	dir := t.TempDir()
 	old, current := programs{t, t.TempDir(), dir}, programs{t, t.TempDir(), dir}
-	old.must(builds.BuildCommit(t.Context(), old.bin, builds.LastRelease, "testnet", "hotline", "hotlined", "hotline-audit"))
-	current.must(builds.BuildPrograms(t.Context(), current.bin, "hotline", "hotlined", "hotline-audit"))
+	old.must(network.BuildCommit(t.Context(), old.bin, network.LastRelease, "testnet", "hotline", "hotlined", "hotline-audit"))
+	current.must(network.BuildPrograms(t.Context(), current.bin, "hotline", "hotlined", "hotline-audit"))
 
 	s := store(old)
 	t.Log("the exports and the dossier")

@@ -14,7 +14,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
 
@@ -89,7 +88,7 @@ type Run struct {
 // Build builds the daemon with all violations into daemonOutputDir and returns its path.
 // It needs the go command and the sources of this module, and does not change them.
 func Build(ctx context.Context, daemonOutputDir string) (string, error) {
-	if err := builds.BuildWithEdits(ctx, daemonOutputDir, Edits, "hotlined"); err != nil {
+	if err := network.BuildWithEdits(ctx, daemonOutputDir, Edits, "hotlined"); err != nil {
 		return "", err
 	}
 	return filepath.Join(daemonOutputDir, "hotlined"), nil

@@ -1,7 +1,6 @@
 package departures
 
 import (
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
 
@@ -12,7 +11,7 @@ const violationEnv = "HOTLINE_DEPARTURE"
 // Edits are source patches that make the daemon violate the protocol in the way that
 // violationEnv selects. Without the variable it behaves normally. Each patch only adds a hook;
 // the misbehaviour is in the added files.
-var Edits = []builds.Edit{
+var Edits = []network.Edit{
 	{"hotline/ledger/simulated_violation.go", "", violatingLedgerSource},
 	{"ops/node/simulated_violation.go", "", violatingNodeSource},
 	{"ops/node/peers.go", "func (n *Node) wirePeers() {\n", "func (n *Node) wirePeers() {\n	thisNode = n\n"},

@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/network"
 )
@@ -44,9 +43,9 @@ var All = []Fault{
 	{Name: "matrix", Promise: "whatever befalls one node at whatever step of a case, the case goes on, and all is well soon after",
 		Rounds: fullMatrix, run: repeatRounds(testFaultMatrix)},
 	{Name: "power", Promise: "what a party has receipted, or holds a receipt for, survives that all its nodes lose power at once",
-		Rounds: 50, Needs: disk.CheckLoopSupport, run: testPowerCut},
+		Rounds: 50, Needs: network.CheckLoopSupport, run: testPowerCut},
 	{Name: "stall", Promise: "a leader whose disk stalls stops itself, and another commits within 5 s",
-		Rounds: 20, Needs: disk.CheckLoopSupport, tune: useDefaultTiming, run: testDiskStall},
+		Rounds: 20, Needs: network.CheckLoopSupport, tune: useDefaultTiming, run: testDiskStall},
 	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
 		Rounds: 500, direct: true, tune: useFrequentSnapshots, run: testBitFlip},
 	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered; and within 3 s, although XA's leader loses its uplink; beside any single fault it arrives, and pages somebody who can act",
@@ -398,8 +397,8 @@ func percentile(list []time.Duration, permille int) time.Duration {
 }
 
 // putNodesOnDisk creates and mounts a disk for the data of nodes that have never run.
-func (x *Trial) putNodesOnDisk(ctx context.Context, name string, nodes ...*network.Node) (*disk.LoopDisk, error) {
-	d, err := disk.NewLoopDisk(ctx, filepath.Join(x.Net.Dir, name))
+func (x *Trial) putNodesOnDisk(ctx context.Context, name string, nodes ...*network.Node) (*network.LoopDisk, error) {
+	d, err := network.NewLoopDisk(ctx, filepath.Join(x.Net.Dir, name))
 	if err != nil {
 		return nil, err
 	}

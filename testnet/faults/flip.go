@@ -15,7 +15,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/network"
 )
@@ -100,7 +99,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *network.Node, firstRoun
 	if err := n.Stop(); err != nil {
 		return err
 	}
-	sound, err := disk.ReadTree(network.DataDir(n))
+	sound, err := network.ReadTree(network.DataDir(n))
 	if err != nil {
 		return err
 	}
@@ -108,7 +107,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *network.Node, firstRoun
 		if err := f.runRound(ctx, n, sound); err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
-		if err := disk.RestoreTree(network.DataDir(n), sound); err != nil {
+		if err := network.RestoreTree(network.DataDir(n), sound); err != nil {
 			return err
 		}
 	}
@@ -120,7 +119,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *network.Node, firstRoun
 }
 
 // runRound corrupts a stopped node, checks its behaviour, and kills it.
-func (f *bitFlipTrial) runRound(ctx context.Context, n *network.Node, sound []disk.SavedFile) error {
+func (f *bitFlipTrial) runRound(ctx context.Context, n *network.Node, sound []network.SavedFile) error {
 	p, err := f.flipBit(network.DataDir(n), sound)
 	if err != nil {
 		return err
@@ -145,7 +144,7 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *network.Node, sound []di
 
 // flipBit flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
 // of file is equally likely.
-func (f *bitFlipTrial) flipBit(dir string, files []disk.SavedFile) (p flip, err error) {
+func (f *bitFlipTrial) flipBit(dir string, files []network.SavedFile) (p flip, err error) {
 	kinds := map[string][]string{}
 	for _, file := range files {
 		if kind := dataFileKind(file.Path); file.Info.Mode().IsRegular() && file.Info.Size() > 0 {

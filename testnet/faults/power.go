@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/network"
 )
 
@@ -18,7 +17,7 @@ import (
 // in turn: after an alert's receipt is committed, after its reception is committed, after its
 // acceptance, and a few milliseconds after its submission.
 func testPowerCut(ctx context.Context, x *Trial) error {
-	disks := map[*network.Party]*disk.LoopDisk{}
+	disks := map[*network.Party]*network.LoopDisk{}
 	for _, p := range x.Net.Parties {
 		d, err := x.putNodesOnDisk(ctx, "disk-"+string(p.Code), p.Nodes...)
 		if err != nil {
@@ -34,7 +33,7 @@ func testPowerCut(ctx context.Context, x *Trial) error {
 }
 
 // cutPowerDuringAlert submits an alert and cuts a party's power at the given stage of its delivery.
-func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *disk.LoopDisk, moment int) error {
+func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *network.LoopDisk, moment int) error {
 	st, err := x.PrepareAlert(ctx, hotline.Flash)
 	if err != nil {
 		return err
@@ -68,7 +67,7 @@ func (x *Trial) cutPowerDuringAlert(ctx context.Context, p *network.Party, d *di
 }
 
 // powerCycle cuts the power of a party and restores it.
-func (x *Trial) powerCycle(ctx context.Context, p *network.Party, d *disk.LoopDisk) error {
+func (x *Trial) powerCycle(ctx context.Context, p *network.Party, d *network.LoopDisk) error {
 	for _, n := range p.Nodes {
 		network.ExpectExit(n) // A node may notice that its disk is gone and exit before it is killed.
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/network"
 )
 
@@ -19,7 +18,7 @@ const replacedWithin = 5 * time.Second
 // testDiskStall blocks the disk of XA's leader and submits a statement at another node. Each node
 // has a disk of its own.
 func testDiskStall(ctx context.Context, x *Trial) error {
-	disks := map[*network.Node]*disk.LoopDisk{}
+	disks := map[*network.Node]*network.LoopDisk{}
 	for _, n := range x.XA.Nodes {
 		d, err := x.putNodesOnDisk(ctx, "disk-"+n.Name, n)
 		if err != nil {
@@ -41,7 +40,7 @@ func testDiskStall(ctx context.Context, x *Trial) error {
 	return err
 }
 
-func (x *Trial) stallLeader(ctx context.Context, n *network.Node, d *disk.LoopDisk) error {
+func (x *Trial) stallLeader(ctx context.Context, n *network.Node, d *network.LoopDisk) error {
 	ends := network.ExpectExit(n)
 	if err := d.Stall(); err != nil {
 		return err

@@ -8,19 +8,18 @@ import (
 	"sync/atomic"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
 
 // checkReleaseCommitExists returns an error unless the repository's history holds the sources of
 // the last release.
-func checkReleaseCommitExists() error { return builds.CheckCommit(builds.LastRelease) }
+func checkReleaseCommitExists() error { return network.CheckCommit(network.LastRelease) }
 
 // testRollingUpgrade tests a rolling upgrade and rollback. XA starts on the last release; under
 // traffic each node is moved to this version, the leader last, and then back.
 func testRollingUpgrade(ctx context.Context, x *Trial) error {
 	released := filepath.Join(x.Dir, "released", "testnet")
-	if err := builds.BuildCommit(ctx, filepath.Dir(released), builds.LastRelease, "testnet"); err != nil {
+	if err := network.BuildCommit(ctx, filepath.Dir(released), network.LastRelease, "testnet"); err != nil {
 		return err
 	}
 	for _, n := range x.XA.Nodes {

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"example.org/hotline/testnet/builds"
 	"example.org/hotline/testnet/network"
 )
 
@@ -26,7 +25,7 @@ const (
 
 // Edits are source patches that let a Lifetime shift clocks and keep control of the daemons
 // that it starts.
-var Edits = []builds.Edit{
+var Edits = []network.Edit{
 	{"cmd/hotline/internal/cli/lifetime.go", "", aheadSource},
 	{"cmd/hotline/internal/cli/app.go", "Clock: time.Now,", "Clock: shiftedClock(time.Now),"},
 	{"ops/node/internal/group/lifetime.go", "", lifelineSource},

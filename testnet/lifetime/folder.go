@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"example.org/hotline/testnet/disk"
+	"example.org/hotline/testnet/network"
 )
 
 // playOldFolder plays the runbook's section "An old copy of the party's folder".
@@ -59,9 +59,9 @@ func (l *scenario) loseOneJob(line string) {
 
 // copyFolder copies a folder with its files' permissions.
 func (l *scenario) copyFolder(from, to string) {
-	files, err := disk.ReadTree(l.path(from))
+	files, err := network.ReadTree(l.path(from))
 	if err == nil {
-		err = disk.RestoreTree(l.path(to), files)
+		err = network.RestoreTree(l.path(to), files)
 	}
 	l.failOnError(err)
 }

@@ -14,8 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"example.org/hotline/testnet/builds"
-	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/network"
 )
 
@@ -124,7 +122,7 @@ type scenario struct {
 	transcript *os.File
 	daemons    *daemonMonitor
 	pager      *pageInbox
-	disk       *disk.LoopDisk // the test disk; nil until one is mounted
+	disk       *network.LoopDisk // the test disk; nil until one is mounted
 
 	xc growingParty
 
@@ -145,7 +143,7 @@ func (l *scenario) setUp() (err error) {
 		return err
 	}
 	l.printHeading("build", "the programs, with clocks that this run can move")
-	if err := builds.BuildWithEdits(l.ctx, l.path("bin"), Edits, "hotline", "hotlined", "hotline-audit"); err != nil {
+	if err := network.BuildWithEdits(l.ctx, l.path("bin"), Edits, "hotline", "hotlined", "hotline-audit"); err != nil {
 		return err
 	}
 	if l.daemons, err = newDaemonMonitor(l.failOnDaemonExit); err != nil {
@@ -303,7 +301,7 @@ func (l *scenario) auditAllLogs() {
 	l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")).runWithoutEcho()
 	l.printStep("hotline-audit has nothing to observe in %d logs", len(logs))
 
-	root, err := builds.ModuleDir(l.ctx)
+	root, err := network.ModuleDir(l.ctx)
 	l.failOnError(err)
 	verifier := filepath.Join(root, "hotline", "testdata", "verifier")
 	node, err := exec.LookPath("node")

@@ -10,7 +10,6 @@ import (
 
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/testnet/disk"
 	"example.org/hotline/testnet/network"
 )
 
@@ -153,13 +152,13 @@ func (l *scenario) playClockJump() {
 }
 
 func (l *scenario) playFullDisk() {
-	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", disk.CheckLoopSupport()) {
+	if l.skipIfMissing("a full disk", "HOTLINE_FAULTS_REQUIRED", network.CheckLoopSupport()) {
 		return
 	}
 	node := l.awaitLeaderAndVoters()
 	l.stopNode(node)
 	var err error
-	l.disk, err = disk.NewLoopDisk(l.ctx, l.path("disk"))
+	l.disk, err = network.NewLoopDisk(l.ctx, l.path("disk"))
 	if l.failOnError(err); l.failed() {
 		return
 	}

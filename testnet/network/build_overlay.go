@@ -1,5 +1,5 @@
-// Package builds builds this module's programs from edited sources, or from a released commit.
-package builds
+// Package network builds this module's programs from edited sources, or from a released commit.
+package network
 
 import (
 	"context"

@@ -1,6 +1,6 @@
-// Package disk makes file systems that fill, stall or lose power, and saves and restores the files
+// Package network makes file systems that fill, stall or lose power, and saves and restores the files
 // of a folder.
-package disk
+package network
 
 import (
 	"context"
