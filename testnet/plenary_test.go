@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
-	"example.org/hotline/testnet/verifier"
+	"example.org/hotline/testnet/outside"
 )
 
 var plenaryParties = flag.Int("plenary.parties", 0, "parties that answer the question to all, from 26; 0 skips that test")
@@ -196,7 +196,7 @@ func (p *plenary) recount(id string) *hotline.Count {
 	var desk struct{ Count *hotline.Count }
 	p.must(json.Unmarshal([]byte(p.run("XA-A1", "question", "show", id, "--json")), &desk))
 	outputs := []string{p.run("", "question", "dossier", "--json")}
-	if cmd := verifier.VerifierCommand(p.t, "..", "question", filepath.Join(p.Dir, "dossier"), "--json"); cmd != nil {
+	if cmd := outside.VerifierCommand(p.t, "..", "question", filepath.Join(p.Dir, "dossier"), "--json"); cmd != nil {
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			p.t.Fatalf("the other verifier: %v\n%s", err, out)

@@ -18,8 +18,8 @@ import (
 	"example.org/hotline/testnet/bench"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/outside"
 	"example.org/hotline/testnet/story"
-	"example.org/hotline/testnet/xarftest"
 )
 
 // TestMain lets the test's own executable run as a node, or as a network that a test kills.
@@ -207,7 +207,7 @@ func checkAbuseReport(t *testing.T, w *network.Network, r *report, party string)
 	if err := errors.Join(errText, errFeed, json.NewDecoder(bytes.NewReader(feed)).Decode(&line)); err != nil {
 		t.Fatal(err)
 	}
-	got := xarftest.ValidateXARF(t, text)[0]
+	got := outside.ValidateXARF(t, text)[0]
 	millis := line.Time[:len("2006-01-02T15:04:05.000")] + "Z"
 	if got["source_identifier"] != line.Source || got["source_port"] != line.Port || got["timestamp"] != millis {
 		t.Errorf("the report lacks source, port or time of %+v: %s", line, text)

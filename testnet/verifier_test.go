@@ -8,7 +8,7 @@ import (
 	"os/exec"
 	"testing"
 
-	"example.org/hotline/testnet/verifier"
+	"example.org/hotline/testnet/outside"
 )
 
 // otherVerifier checks the exports of a run with the verifier that shares no code with this
@@ -17,7 +17,7 @@ import (
 func otherVerifier(t *testing.T, r *report) {
 	t.Helper()
 	for _, p := range r.Parties {
-		if cmd := verifier.VerifierCommand(t, "..", "export", p.Export, "--json"); cmd != nil {
+		if cmd := outside.VerifierCommand(t, "..", "export", p.Export, "--json"); cmd != nil {
 			judgeExport(t, cmd, r, p.Party, p.Root)
 		}
 	}

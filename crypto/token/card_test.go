@@ -11,14 +11,14 @@ import (
 	"github.com/miekg/pkcs11"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/testnet/tokentest"
+	"example.org/hotline/testnet/outside"
 )
 
-var pin = []byte(tokentest.TokenPIN)
+var pin = []byte(outside.TokenPIN)
 
 // addressOf names a key in the officer's token after the test.
 func addressOf(t *testing.T) Address {
-	return Address{Token: tokentest.OfficerToken, Object: t.Name(), Module: tokentest.NewTokens(t)}
+	return Address{Token: outside.OfficerToken, Object: t.Name(), Module: outside.NewTokens(t)}
 }
 
 func create(t *testing.T, a Address, alg keys.Algorithm) *Key {
@@ -46,11 +46,11 @@ func mustSign(t *testing.T, k *Key, size int) {
 // asMaker logs in to the officer's token as the vendor's tool would, until f returns.
 func asMaker(t *testing.T, pin string, f func(*pkcs11.Ctx, pkcs11.SessionHandle) error) {
 	t.Helper()
-	m := pkcs11.New(tokentest.NewTokens(t))
+	m := pkcs11.New(outside.NewTokens(t))
 	_ = m.Initialize() // may have happened
 	slots, _ := m.GetSlotList(true)
 	for _, slot := range slots {
-		if info, _ := m.GetTokenInfo(slot); info.Label != tokentest.OfficerToken {
+		if info, _ := m.GetTokenInfo(slot); info.Label != outside.OfficerToken {
 			continue
 		}
 		s, err := m.OpenSession(slot, pkcs11.CKF_SERIAL_SESSION|pkcs11.CKF_RW_SESSION)
@@ -72,7 +72,7 @@ func asMaker(t *testing.T, pin string, f func(*pkcs11.Ctx, pkcs11.SessionHandle)
 func TestWrongPINNeverOpens(t *testing.T) {
 	a := addressOf(t)
 	k := create(t, a, keys.ES256)
-	for _, wrong := range [][]byte{[]byte("9999"), []byte(tokentest.TokenPIN + "5"), {}, nil} {
+	for _, wrong := range [][]byte{[]byte("9999"), []byte(outside.TokenPIN + "5"), {}, nil} {
 		try := func(*pkcs11.Ctx, pkcs11.SessionHandle) error {
 			if _, err := Open(a, wrong); !errors.Is(err, ErrPIN) {
 				t.Errorf("PIN %q: %v", wrong, err)
@@ -80,7 +80,7 @@ func TestWrongPINNeverOpens(t *testing.T) {
 			return nil
 		}
 		_ = try(nil, 0)
-		asMaker(t, tokentest.TokenPIN, try)
+		asMaker(t, outside.TokenPIN, try)
 		mustSign(t, k, 100)
 	}
 }
@@ -124,7 +124,7 @@ func TestKeysOfPIVCards(t *testing.T) {
 		{"SIGN pubkey", "SIGN key", true},
 	} {
 		t.Run(c.private, func(t *testing.T) {
-			asMaker(t, tokentest.TokenPIN, func(m *pkcs11.Ctx, s pkcs11.SessionHandle) error {
+			asMaker(t, outside.TokenPIN, func(m *pkcs11.Ctx, s pkcs11.SessionHandle) error {
 				half := func(label string, more ...*pkcs11.Attribute) []*pkcs11.Attribute {
 					return append(more, attr(pkcs11.CKA_TOKEN, true), attr(pkcs11.CKA_LABEL, label),
 						attr(pkcs11.CKA_ID, []byte{byte(id + 1)}))

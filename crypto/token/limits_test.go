@@ -13,7 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/tokentest"
+	"example.org/hotline/testnet/outside"
 )
 
 // card wraps SoftHSM to imitate the limits of a smart card.
@@ -77,7 +77,7 @@ func (c *card) Login(s pkcs11.SessionHandle, user uint, pin string) error {
 	switch asCString, _, _ := strings.Cut(pin, "\x00"); {
 	case !c.yubico:
 	case asCString == "VERIFY_NONE", asCString == "VERIFY_BIO": // no check, and a right finger
-		pin = tokentest.TokenPIN
+		pin = outside.TokenPIN
 	case len(pin) > 8:
 		return pkcs11.Error(pkcs11.CKR_ARGUMENTS_BAD)
 	}
@@ -93,7 +93,7 @@ func (c *card) GetTokenInfo(slot uint) (pkcs11.TokenInfo, error) {
 		info.SerialNumber = c.serial
 	}
 	if c.twin {
-		info.Label = tokentest.OfficerToken
+		info.Label = outside.OfficerToken
 	}
 	return info, err
 }
@@ -136,7 +136,7 @@ func TestPINStaysWithItsToken(t *testing.T) {
 		t.Errorf("with another token in the reader: %v", err)
 	}
 	c.serial, c.twin = k.token.serial, true
-	c.hidden = tokentest.OfficerToken
+	c.hidden = outside.OfficerToken
 	if _, err := k.Sign([]byte("a message")); !errors.Is(err, ErrGone) {
 		t.Errorf("with a look-alike in the reader: %v", err)
 	}
@@ -159,8 +159,8 @@ func TestChangedPINIsTriedOnce(t *testing.T) {
 	change := func(from, to string) {
 		asMaker(t, from, func(m *pkcs11.Ctx, s pkcs11.SessionHandle) error { return m.SetPIN(s, from, to) })
 	}
-	change(tokentest.TokenPIN, "5678")
-	defer change("5678", tokentest.TokenPIN)
+	change(outside.TokenPIN, "5678")
+	defer change("5678", outside.TokenPIN)
 	c := asCard(t, a)
 	for _, k := range append(open, open...) {
 		if _, err := k.Sign([]byte("a message")); !errors.Is(err, ErrPIN) {

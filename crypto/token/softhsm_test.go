@@ -9,22 +9,22 @@ import (
 	"testing"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/testnet/tokentest"
+	"example.org/hotline/testnet/outside"
 )
 
-func TestMain(m *testing.M) { os.Exit(tokentest.RunWithTokens(m)) }
+func TestMain(m *testing.M) { os.Exit(outside.RunWithTokens(m)) }
 
 // Promise: a key made in a token signs statements and opens TLS with both algorithms, also after
 // the token was opened again.
 func TestTokenSigns(t *testing.T) {
-	module := tokentest.NewTokens(t)
+	module := outside.NewTokens(t)
 	for _, alg := range []keys.Algorithm{keys.Ed25519, keys.ES256} {
-		a := Address{Token: tokentest.OfficerToken, Object: "key " + alg.String(), Module: module}
-		made, err := Create(a, alg, []byte(tokentest.TokenPIN))
+		a := Address{Token: outside.OfficerToken, Object: "key " + alg.String(), Module: module}
+		made, err := Create(a, alg, []byte(outside.TokenPIN))
 		if err != nil {
 			t.Fatal(err)
 		}
-		k, err := Open(a, []byte(tokentest.TokenPIN))
+		k, err := Open(a, []byte(outside.TokenPIN))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,7 +43,7 @@ func TestTokenSigns(t *testing.T) {
 		if _, err := keys.Certificate(k); err != nil {
 			t.Errorf("%s: TLS: %v", alg, err)
 		}
-		if _, err := Create(a, alg, []byte(tokentest.TokenPIN)); !errors.Is(err, ErrExists) {
+		if _, err := Create(a, alg, []byte(outside.TokenPIN)); !errors.Is(err, ErrExists) {
 			t.Errorf("%s: a second key with the label: %v", alg, err)
 		}
 		if err := errors.Join(made.Close(), k.Close()); err != nil {
@@ -57,7 +57,7 @@ func TestTokenSigns(t *testing.T) {
 
 // Promise: each fault of a token has its own error with the name of the token and the hint.
 func TestTokenFaultsAreNamed(t *testing.T) {
-	module := tokentest.NewTokens(t)
+	module := outside.NewTokens(t)
 	library := filepath.Join(t.TempDir(), "none.so")
 	if err := os.WriteFile(library, []byte("no library"), 0o600); err != nil {
 		t.Fatal(err)
@@ -68,10 +68,10 @@ func TestTokenFaultsAreNamed(t *testing.T) {
 		pin  string
 		want error
 	}{
-		{"another token", Address{"lost", "key", module}, tokentest.TokenPIN, ErrGone},
-		{"no such key", Address{tokentest.OfficerToken, "key", module}, tokentest.TokenPIN, ErrNoKey},
-		{"wrong PIN", Address{tokentest.OfficerToken, "key", module}, "99999999", ErrPIN},
-		{"no module", Address{tokentest.OfficerToken, "key", library}, tokentest.TokenPIN, ErrAddress},
+		{"another token", Address{"lost", "key", module}, outside.TokenPIN, ErrGone},
+		{"no such key", Address{outside.OfficerToken, "key", module}, outside.TokenPIN, ErrNoKey},
+		{"wrong PIN", Address{outside.OfficerToken, "key", module}, "99999999", ErrPIN},
+		{"no module", Address{outside.OfficerToken, "key", library}, outside.TokenPIN, ErrAddress},
 	} {
 		if _, err := Open(c.a, []byte(c.pin)); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", c.name, err)

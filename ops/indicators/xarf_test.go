@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/xarftest"
+	"example.org/hotline/testnet/outside"
 )
 
 // observed returns the report of an inquiry with rows in their text form, as suites 1 and 2 send
@@ -33,7 +33,7 @@ func abuseReports(t *testing.T, r *Report) []map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return xarftest.ValidateXARF(t, data)
+	return outside.ValidateXARF(t, data)
 }
 
 // Promise: for every incident type, and however little a row says, each source gets one report that

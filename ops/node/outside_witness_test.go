@@ -26,8 +26,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/party/config"
-	"example.org/hotline/testnet/litewitness"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/outside"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -71,7 +71,7 @@ func (p *party) untilOutsideCosigned(t *testing.T, i int, size uint64) {
 func TestRealOutsideWitness(t *testing.T) {
 	long.Test(t, "it starts a witness's process")
 	t.Parallel()
-	witness := litewitness.StartWitness(t)
+	witness := outside.StartWitness(t)
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	for _, p := range w.parties {

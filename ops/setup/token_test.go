@@ -16,10 +16,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/ceremony"
-	"example.org/hotline/testnet/tokentest"
+	"example.org/hotline/testnet/outside"
 )
 
-func TestMain(m *testing.M) { os.Exit(tokentest.RunWithTokens(m)) }
+func TestMain(m *testing.M) { os.Exit(outside.RunWithTokens(m)) }
 
 // tokenPeople know the PIN of every token.
 type tokenPeople struct{ fakePeople }
@@ -28,19 +28,19 @@ func (p *tokenPeople) Secret(label string, _ bool) ([]byte, error) {
 	if strings.Contains(label, "root key") {
 		p.t.Errorf("the PIN of a token is asked for as %q", label)
 	}
-	return []byte(tokentest.TokenPIN), nil
+	return []byte(outside.TokenPIN), nil
 }
 
 // Promise: a root key in a token signs the convention and the directory, an officer's key in a
 // token is in the directory, and no file holds either private key. A ceremony without the token
 // names the token.
 func TestKeysInTokens(t *testing.T) {
-	module := tokentest.NewTokens(t)
+	module := outside.NewTokens(t)
 	dir := t.TempDir()
 	a, b := filepath.Join(dir, "XA"), filepath.Join(dir, "XB")
-	root := token.Address{Token: tokentest.RootToken, Object: "root", Module: module}.String()
-	place := token.Address{Token: tokentest.OfficerToken, Object: "XA-O1", Module: module}.String()
-	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.TokenPIN))
+	root := token.Address{Token: outside.RootToken, Object: "root", Module: module}.String()
+	place := token.Address{Token: outside.OfficerToken, Object: "XA-O1", Module: module}.String()
+	key, err := ceremony.CreateInToken(place, 0, []byte(outside.TokenPIN))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,8 +101,8 @@ ulong C_GetFunctionList(struct list **out) {
 // homeWithToken returns the folder of an officer whose key was renewed in a token.
 func homeWithToken(t *testing.T, module string) string {
 	dir := t.TempDir()
-	place := token.Address{Token: tokentest.OfficerToken, Object: t.Name(), Module: module}.String()
-	key, err := ceremony.CreateInToken(place, 0, []byte(tokentest.TokenPIN))
+	place := token.Address{Token: outside.OfficerToken, Object: t.Name(), Module: module}.String()
+	key, err := ceremony.CreateInToken(place, 0, []byte(outside.TokenPIN))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,18 +121,18 @@ func homeWithToken(t *testing.T, module string) string {
 // question. A locked desk then opens only for the PIN, even if the module takes a word instead.
 func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 	module := filepath.Join(t.TempDir(), "lax.so")
-	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+tokentest.TokenPIN+`"`,
-		`-DMODULE="`+tokentest.NewTokens(t)+`"`, "-x", "c", "-", "-ldl")
+	cc := exec.Command("cc", "-shared", "-fPIC", "-o", module, `-DPIN="`+outside.TokenPIN+`"`,
+		`-DMODULE="`+outside.NewTokens(t)+`"`, "-x", "c", "-", "-ldl")
 	cc.Stdin = strings.NewReader(laxModule)
 	if out, err := cc.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	s, err := officer.Open(t.Context(), officer.Options{Home: homeWithToken(t, module), Later: true,
 		Ask: func(label string) ([]byte, error) {
-			if !strings.Contains(label, tokentest.OfficerToken) {
+			if !strings.Contains(label, outside.OfficerToken) {
 				t.Errorf("the question is %q", label)
 			}
-			return []byte(tokentest.TokenPIN), nil
+			return []byte(outside.TokenPIN), nil
 		}})
 	if err != nil {
 		t.Fatal(err)
@@ -141,7 +141,7 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 	if err := s.CheckPassphrase([]byte("VERIFY_NONE")); err == nil {
 		t.Error("the word unlocks the desk")
 	}
-	if err := s.CheckPassphrase([]byte(tokentest.TokenPIN)); err != nil {
+	if err := s.CheckPassphrase([]byte(outside.TokenPIN)); err != nil {
 		t.Errorf("the PIN: %v", err)
 	}
 }
@@ -149,9 +149,9 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 // Promise: hotline lock reaches a running command whose key is in a token. The command then signs
 // again only after the PIN.
 func TestTokensLockInARunningCommand(t *testing.T) {
-	home := homeWithToken(t, tokentest.NewTokens(t))
+	home := homeWithToken(t, outside.NewTokens(t))
 	watch, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
-		Ask:  func(string) ([]byte, error) { return []byte(tokentest.TokenPIN), nil },
+		Ask:  func(string) ([]byte, error) { return []byte(outside.TokenPIN), nil },
 		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +171,7 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 		if err == nil || officer.Explain(err).Code != string(officer.CodeLocked) {
 			t.Fatalf("round %d: the locked key: %v", round, err)
 		}
-		if err := watch.CheckPassphrase([]byte(tokentest.TokenPIN)); err != nil {
+		if err := watch.CheckPassphrase([]byte(outside.TokenPIN)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -179,14 +179,14 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 
 // Promise: a watch whose key is in a token follows the sitting, and a single command does not.
 func TestWatchWithATokenFollowsTheSitting(t *testing.T) {
-	home := homeWithToken(t, tokentest.NewTokens(t))
+	home := homeWithToken(t, outside.NewTokens(t))
 	settings := filepath.Join(home, officer.SettingsFile)
 	text, err := os.ReadFile(settings)
 	if err := errors.Join(err, os.WriteFile(settings, append([]byte("sitting = '0s'\n"), text...), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	s, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
-		Ask:  func(string) ([]byte, error) { return []byte(tokentest.TokenPIN), nil },
+		Ask:  func(string) ([]byte, error) { return []byte(outside.TokenPIN), nil },
 		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
 	if err != nil {
 		t.Fatal(err)

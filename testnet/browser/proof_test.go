@@ -12,12 +12,12 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/litewitness"
 	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/outside"
 )
 
 // newWitnessedBed returns a ready network of two parties, in which XA uses the witness.
-func newWitnessedBed(t *testing.T, witness *litewitness.Witness) *bed {
+func newWitnessedBed(t *testing.T, witness *outside.Witness) *bed {
 	b := newStoppedBed(t, network.Options{Parties: 2, Nodes: 3, Territory: network.SampleTerritory, Suite: hotline.Suite3})
 	witness.Learn(t, tlog.VerifierKey("hotline/XA/1", b.Documents.Directory("XA").Log))
 	for _, n := range b.Party("XA").Nodes {
@@ -35,7 +35,7 @@ func newWitnessedBed(t *testing.T, witness *litewitness.Witness) *bed {
 
 // proveWarningToSilentState has XA warn XB, whose nodes are down, and writes the proof with its
 // entry and the documents to dir.
-func proveWarningToSilentState(t *testing.T, witness *litewitness.Witness, dir string) (convention string) {
+func proveWarningToSilentState(t *testing.T, witness *outside.Witness, dir string) (convention string) {
 	b := newWitnessedBed(t, witness)
 	must := func(err error) {
 		t.Helper()
@@ -90,7 +90,7 @@ func proveWarningToSilentState(t *testing.T, witness *litewitness.Witness, dir s
 // in the page, which never calls it damaged.
 func TestAuditPageChecksAWarningToASilentState(t *testing.T) {
 	b := newAuditBed(t)
-	witness := litewitness.StartWitness(t)
+	witness := outside.StartWitness(t)
 	id := proveWarningToSilentState(t, witness, filepath.Join(b.dir, "sent"))
 
 	args := []string{"inclusion", "sent/one.tlog-proof", "--entry", "sent/one.entry", "--documents", "sent/documents",

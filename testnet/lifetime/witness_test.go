@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/testnet/litewitness"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/outside"
 )
 
 // Promise: the manual's commands make the real litewitness cosign, at the first set-up, after a new
@@ -21,7 +21,7 @@ import (
 // then find the lost FLASH.
 func TestRunbookWhenOnlyAWitnessSawTheLoss(t *testing.T) {
 	long.Test(t, "it builds the programs, and starts five nodes and a witness")
-	witness := litewitness.StartWitness(t)
+	witness := outside.StartWitness(t)
 	playAlone(t, job{"witness", "XB's only node is reverted, and only its witness notices", func(l *scenario) {
 		l.addWitnessToXB(witness)
 		l.rotateLogKeyOfXB(witness)
@@ -30,7 +30,7 @@ func TestRunbookWhenOnlyAWitnessSawTheLoss(t *testing.T) {
 	}})
 }
 
-func (l *scenario) addWitnessToXB(w *litewitness.Witness) {
+func (l *scenario) addWitnessToXB(w *outside.Witness) {
 	l.stopNode("XB-1")
 	settings, err := os.ReadFile(l.path(nodeConfigPath("XB-1")))
 	l.failOnError(err)
@@ -40,7 +40,7 @@ func (l *scenario) addWitnessToXB(w *litewitness.Witness) {
 	l.awaitOutsideProof(l.sendFlashWarning("XB", "XA"))
 }
 
-func (l *scenario) rotateLogKeyOfXB(w *litewitness.Witness) {
+func (l *scenario) rotateLogKeyOfXB(w *outside.Witness) {
 	l.operateWitness(w, "A new log key", l.command(safe, "hotline key rotate --dir XB"))
 	l.command("XB-1", "hotlined keys add XB/group/2").expectSuccess()
 	l.command("XB-1", "hotlined import XB/public/directory-XB-2.cbor").retryUntilSuccess()
@@ -49,7 +49,7 @@ func (l *scenario) rotateLogKeyOfXB(w *litewitness.Witness) {
 
 // operateWitness runs the witnessctl commands under a heading of WITNESSES.md, with the log key
 // that printsKey prints.
-func (l *scenario) operateWitness(w *litewitness.Witness, heading string, printsKey *programCall) {
+func (l *scenario) operateWitness(w *outside.Witness, heading string, printsKey *programCall) {
 	out, err := printsKey.run()
 	l.failOnError(err)
 	key := regexp.MustCompile(`hotline/XB/\d+\+[\w+/=]+`).FindString(out.stdout)
@@ -123,7 +123,7 @@ func (l *scenario) findLostFlashOfXB(lost warning) {
 }
 
 // beginLogForWitness plays WITNESSES.md's "A witness holds another history".
-func (l *scenario) beginLogForWitness(w *litewitness.Witness) {
+func (l *scenario) beginLogForWitness(w *outside.Witness) {
 	l.stopNode("XB-1")
 	l.recoverCommandOfXB().expectSuccess("Generation 1 goes on", "witnesses were not asked")
 	l.recoverCommandOfXB().withArgs("--new-generation").expectFailure("our copy holds all")

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/long"
-	"example.org/hotline/testnet/verifier"
+	"example.org/hotline/testnet/outside"
 	"example.org/hotline/testnet/world"
 )
 
@@ -168,7 +168,7 @@ func countOf(t *testing.T, folder string, convention hotline.ID) *hotline.Count 
 // cannot run.
 func otherCount(t *testing.T, dossier string, convention hotline.ID) *hotline.Count {
 	t.Helper()
-	cmd := verifier.VerifierCommand(t, "../..", "question", dossier, "--convention", convention.String(), "--json")
+	cmd := outside.VerifierCommand(t, "../..", "question", dossier, "--convention", convention.String(), "--json")
 	if cmd == nil {
 		return nil
 	}

@@ -1,5 +1,5 @@
-// Package litewitness runs the real witness of that name on loopback, for tests.
-package litewitness
+// Package outside runs the real witness of that name on loopback, for tests.
+package outside
 
 import (
 	"bufio"

@@ -1,5 +1,5 @@
-// Package tokentest makes tokens in software (SoftHSM) for tests.
-package tokentest
+// Package outside makes tokens in software (SoftHSM) for tests.
+package outside
 
 import (
 	"os"

@@ -1,5 +1,5 @@
-// Package verifier lets tests run the verifier in JavaScript, which shares no code with Hotline.
-package verifier
+// Package outside lets tests run the verifier in JavaScript, which shares no code with Hotline.
+package outside
 
 import (
 	"os"

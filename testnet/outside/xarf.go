@@ -1,6 +1,6 @@
-// Package xarftest checks abuse reports against the published schema of XARF 4. The schema is not
+// Package outside checks abuse reports against the published schema of XARF 4. The schema is not
 // part of this repository: it lies beside it, in ../shared/data/xarf.
-package xarftest
+package outside
 
 import (
 	"bytes"
