@@ -20,7 +20,7 @@ import (
 	"example.org/hotline/ops/setup"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
-	"example.org/hotline/testnet/partner"
+	"example.org/hotline/testnet/story"
 )
 
 // novices sit at a terminal, and accept the default of every question that they have no answer to.
@@ -97,7 +97,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	again(setup.Answers{})
 	playing, end := context.WithCancel(ctx)
 	played := make(chan error, 1)
-	partner := partner.Partner{Dir: t.TempDir(), Public: filepath.Join(home, setup.PublicDir), Tell: t.Logf}
+	partner := story.Partner{Dir: t.TempDir(), Public: filepath.Join(home, setup.PublicDir), Tell: t.Logf}
 	go func() { played <- partner.Run(playing) }() // awaited below
 	defer func() {
 		end()

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/testnet/partner"
+	"example.org/hotline/testnet/story"
 )
 
 func newPartnerCmd() *cobra.Command {
@@ -31,7 +31,7 @@ func runPracticePeer(ctx context.Context, out io.Writer, userPublicKeysDir strin
 		return runFailure{err}
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	p := partner.Partner{Dir: dir, Public: userPublicKeysDir,
+	p := story.Partner{Dir: dir, Public: userPublicKeysDir,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }}
 	return asRunFailure(p.Run(ctx))
 }

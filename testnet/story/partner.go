@@ -1,5 +1,5 @@
-// Package partner is the other party for people who practise hotline setup.
-package partner
+// Package story is the other party for people who practise hotline setup.
+package story
 
 import (
 	"context"
