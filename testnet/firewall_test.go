@@ -19,8 +19,8 @@ import (
 	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/long"
-	"example.org/hotline/testnet/netns"
 	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/wan"
 )
 
 const proxyPassword = "correct-horse-9"
@@ -28,7 +28,7 @@ const proxyPassword = "correct-horse-9"
 // site is a party's network: its node's host behind a gateway. The test's own namespace is the
 // internet between the gateways, and reaches each host on a separate link for the desks.
 type site struct {
-	host, gateway *netns.Namespace
+	host, gateway *wan.Namespace
 }
 
 // sites is a network of three parties of one node each:
@@ -49,7 +49,7 @@ type sites struct {
 // Promise: statements cross NAT, a proxy and a firewall that cuts UDP for a while. None is lost or
 // doubled, and hotline line says which path is in use and why another fails.
 func TestStatementsCrossFirewalls(t *testing.T) {
-	internet := netns.FromParentProcess()
+	internet := wan.FromParentProcess()
 	if internet == nil {
 		t.Parallel() // mostly waits for timeouts
 		rerunInNamespace(t)
@@ -109,7 +109,7 @@ func rerunInNamespace(t *testing.T) {
 	long.Test(t, "starts processes in network namespaces")
 	_, noNft := exec.LookPath("nft")
 	_, noProxy := exec.LookPath("tinyproxy")
-	if err := errors.Join(netns.NamespacesAvailable(), noNft, noProxy); err != nil {
+	if err := errors.Join(wan.NamespacesAvailable(), noNft, noProxy); err != nil {
 		if os.Getenv("HOTLINE_NAMESPACES_REQUIRED") != "" {
 			t.Fatal(err)
 		}
@@ -128,8 +128,8 @@ func rerunInNamespace(t *testing.T) {
 	}
 }
 
-func newNamespace(t *testing.T, label string) *netns.Namespace {
-	ns, err := netns.NewNamespace(label)
+func newNamespace(t *testing.T, label string) *wan.Namespace {
+	ns, err := wan.NewNamespace(label)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,15 +150,15 @@ func (s *sites) must(errs ...error) {
 
 // newSite builds site n. Its public address is 10.0.n.2, its inside network 10.1.n.0/24, and its
 // desks reach the host at 10.2.n.2.
-func (s *sites) newSite(internet *netns.Namespace, n int, routed bool) site {
+func (s *sites) newSite(internet *wan.Namespace, n int, routed bool) site {
 	x := site{host: newNamespace(s.T, "host"), gateway: newNamespace(s.T, "gateway")}
-	link := func(network int, near *netns.Namespace, device string, far *netns.Namespace, route bool) error {
+	link := func(network int, near *wan.Namespace, device string, far *wan.Namespace, route bool) error {
 		prefix := fmt.Sprintf("10.%d.%d.", network, n)
-		end := netns.End{In: far, Device: fmt.Sprint("up", network), Addr: prefix + "2/24"}
+		end := wan.End{In: far, Device: fmt.Sprint("up", network), Addr: prefix + "2/24"}
 		if route {
 			end.Gateway = prefix + "1"
 		}
-		return netns.Link(netns.End{In: near, Device: fmt.Sprint(device, n), Addr: prefix + "1/24"}, end)
+		return wan.Link(wan.End{In: near, Device: fmt.Sprint(device, n), Addr: prefix + "1/24"}, end)
 	}
 	s.must(link(0, internet, "site", x.gateway, true), link(1, x.gateway, "inside", x.host, routed),
 		link(2, internet, "desks", x.host, false))
@@ -169,9 +169,9 @@ func (s *sites) newSite(internet *netns.Namespace, n int, routed bool) site {
 	return x
 }
 
-func (s *sites) firewall(ns *netns.Namespace, rules string) { s.must(ns.Run("nft", rules)) }
+func (s *sites) firewall(ns *wan.Namespace, rules string) { s.must(ns.Run("nft", rules)) }
 
-func startSites(t *testing.T, internet *netns.Namespace) *sites {
+func startSites(t *testing.T, internet *wan.Namespace) *sites {
 	s := &sites{T: t, desk: os.Getenv("HOTLINE_PROGRAM")}
 	s.must(internet.EnableIPForwarding())
 	s.xa, s.xb, s.xc = s.newSite(internet, 1, true), s.newSite(internet, 2, true), s.newSite(internet, 3, false)
@@ -260,12 +260,12 @@ func (s *sites) giveDeskProxy(party hotline.Party, password string) {
 }
 
 // runLine runs hotline line in a namespace, as the auditor of a party.
-func (s *sites) runLine(in *netns.Namespace, party, peer hotline.Party) (string, error) {
+func (s *sites) runLine(in *wan.Namespace, party, peer hotline.Party) (string, error) {
 	out, err := in.Command(s.desk, "--home", s.w.Party(party).Officer("U1").Home, "line", string(peer)).CombinedOutput()
 	return string(out), err
 }
 
-func (s *sites) expectScreen(in *netns.Namespace, party, peer hotline.Party, want ...string) {
+func (s *sites) expectScreen(in *wan.Namespace, party, peer hotline.Party, want ...string) {
 	s.Helper()
 	var out string
 	s.must(network.PollUntil(s.Context(), "hotline line shows the paths", func() (err error) {

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"example.org/hotline/testnet/netns"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/wan"
 )
@@ -134,7 +133,7 @@ func (b *runner) measureLines(ctx context.Context) error {
 	if len(cases) == 0 {
 		return nil
 	}
-	if err := netns.NamespacesAvailable(); err != nil {
+	if err := wan.NamespacesAvailable(); err != nil {
 		return err
 	}
 	if _, err := exec.LookPath("tinyproxy"); err != nil {

@@ -3,8 +3,6 @@ package wan
 import (
 	"net"
 	"net/netip"
-
-	"example.org/hotline/testnet/netns"
 )
 
 // ProxyUDP returns a loopback address through which this process reaches a UDP address at a site,
@@ -22,7 +20,7 @@ func (n *Net) ProxyUDP(siteIndex int, targetAddr string) (loopbackAddr string, e
 
 // forwardDatagrams passes datagrams on until front is closed. Each client gets its own socket at
 // the site.
-func (n *Net) forwardDatagrams(front *net.UDPConn, ns *netns.Namespace, addr string) {
+func (n *Net) forwardDatagrams(front *net.UDPConn, ns *Namespace, addr string) {
 	backs := map[netip.AddrPort]net.Conn{}
 	for buf := make([]byte, maxPacket); ; {
 		size, client, err := front.ReadFromUDPAddrPort(buf)

@@ -8,13 +8,11 @@ import (
 	"fmt"
 	"io"
 	"sync"
-
-	"example.org/hotline/testnet/netns"
 )
 
 // Net is a set of sites. Its methods must not be called concurrently.
 type Net struct {
-	Sites []*netns.Namespace
+	Sites []*Namespace
 
 	open []io.Closer // devices and sockets, whose goroutines end when they are closed
 	wg   sync.WaitGroup
@@ -29,7 +27,7 @@ func Addr(site, host int) string { return fmt.Sprintf("198.18.%d.%d", site, host
 func New(sites, hosts int) (*Net, error) {
 	n := new(Net)
 	for site := range sites {
-		ns, err := netns.NewNamespace("site")
+		ns, err := NewNamespace("site")
 		if err != nil {
 			return nil, errors.Join(err, n.Close())
 		}

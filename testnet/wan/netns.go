@@ -1,10 +1,10 @@
-// Package netns builds networks of Linux network namespaces, so that tests can put real firewalls,
+// Package wan builds networks of Linux network namespaces, so that tests can put real firewalls,
 // address translation and slow lines between processes on one machine. It needs root and the ip
 // command of iproute2.
 //
 // The namespaces are linked only to each other. The machine's own network is never changed, and no
 // packet can leave the machine.
-package netns
+package wan
 
 import (
 	"errors"
