@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"context"
@@ -12,17 +12,16 @@ import (
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/audit/tally"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(auditIsFair) }) }
 
 // evader returns the party that evades in this night, and then keeps its log back.
-func (n *night) evader() *world.Party { return n.Parties[n.seed%uint64(len(n.Parties))] }
+func (n *night) evader() *Party { return n.Parties[n.seed%uint64(len(n.Parties))] }
 
 // evade lets the evading party ignore a FLASH, sit on a detection, talk away traffic that goes on,
 // or go off line.
-func (n *night) evade(*world.Party) {
+func (n *night) evade(*Party) {
 	p := n.evader()
 	switch peer := n.peerOf(p); n.Roll(7) {
 	case 0, 1:
@@ -42,7 +41,7 @@ func (n *night) evade(*world.Party) {
 }
 
 // warnLate adopts what the party saw days ago, and may leave the alert to its group.
-func (n *night) warnLate(p *world.Party) {
+func (n *night) warnLate(p *Party) {
 	seen := n.Clock().Add(-time.Duration(pick(n.World, 2, 8, 20)) * 24 * time.Hour)
 	subject, given := "", form.Answers{"detected": {seen.UTC().Format(time.RFC3339)}}
 	for _, kind := range []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert} {
@@ -56,7 +55,7 @@ func (n *night) warnLate(p *world.Party) {
 }
 
 // replyAgain answers a victim's word that traffic continues with another reply.
-func (n *night) replyAgain(p, victim *world.Party) {
+func (n *night) replyAgain(p, victim *Party) {
 	inquiry := n.send(victim, hotline.KindInquiry, "", form.Answers{"to": {string(p.Code)}, "request": {"stop"}})
 	if inquiry == nil {
 		return
@@ -78,15 +77,15 @@ func (n *night) replyAgain(p, victim *world.Party) {
 type auditIsFair struct {
 	old     string // an export of the evading party from early in the night
 	oldSize uint64
-	cutOff  map[*world.Party]bool // two of the party's lines were cut at once
+	cutOff  map[*Party]bool // two of the party's lines were cut at once
 }
 
 func (c *auditIsFair) step(n *night) {
 	if c.cutOff == nil {
-		c.cutOff = map[*world.Party]bool{}
+		c.cutOff = map[*Party]bool{}
 	}
 	for _, p := range n.Parties {
-		cut := slices.DeleteFunc(slices.Clone(n.Parties), func(q *world.Party) bool { return !n.Net.Severed(p.Subnet, q.Subnet) })
+		cut := slices.DeleteFunc(slices.Clone(n.Parties), func(q *Party) bool { return !n.Net.Severed(p.Subnet, q.Subnet) })
 		c.cutOff[p] = c.cutOff[p] || len(cut) >= 2
 	}
 	p := n.evader()
@@ -106,13 +105,13 @@ type handIn struct {
 	breaches []breach
 }
 
-func (h *handIn) fail(rule string, p *world.Party, format string, args ...any) {
+func (h *handIn) fail(rule string, p *Party, format string, args ...any) {
 	h.breaches = append(h.breaches,
 		breach{rule, p, h.End, fmt.Sprintf("with %s of %s: ", h.what, h.evader().Code) + fmt.Sprintf(format, args...)})
 }
 
 // count adds up the findings about a party with one of the codes.
-func (h *handIn) count(p *world.Party, codes ...string) (sum uint64) {
+func (h *handIn) count(p *Party, codes ...string) (sum uint64) {
 	for _, f := range h.findings[p.Code] {
 		if slices.Contains(codes, string(f.Code)) && f.Source != "others-word" {
 			sum += f.Count
@@ -162,7 +161,7 @@ func (h *handIn) audit(dirs []string) (err error) {
 }
 
 // lapsesOf returns the entries in which a party's own log calls a duty of its officers overdue.
-func (n *night) lapsesOf(p *world.Party) map[uint64]*hotline.Due {
+func (n *night) lapsesOf(p *Party) map[uint64]*hotline.Due {
 	lapses := map[uint64]*hotline.Due{}
 	for _, e := range n.logs[p.Code] {
 		if due, ok := e.Content.(*hotline.Due); ok && due.Overdue && due.Duty.Owned() {
@@ -173,7 +172,7 @@ func (n *night) lapsesOf(p *world.Party) map[uint64]*hotline.Due {
 }
 
 // received calls visit with each statement of p that another party has logged.
-func (n *night) received(p *world.Party, visit func(by *world.Party, st *hotline.Statement, tender *hotline.Receipt)) {
+func (n *night) received(p *Party, visit func(by *Party, st *hotline.Statement, tender *hotline.Receipt)) {
 	for _, q := range n.Parties {
 		for _, e := range n.logs[q.Code] {
 			if _, ok := e.Content.(*hotline.Received); ok && e.Statement.Header.From == p.Code {
@@ -185,7 +184,7 @@ func (n *night) received(p *world.Party, visit func(by *world.Party, st *hotline
 
 // checkLapses compares the observations about a party with its whole log, which the auditor has
 // only if whole is set.
-func (h *handIn) checkLapses(p *world.Party, whole bool) {
+func (h *handIn) checkLapses(p *Party, whole bool) {
 	lapses, observed := h.lapsesOf(p), map[uint64]bool{}
 	for _, o := range h.report.Observations {
 		if o.Party != p.Code || h.wrongClock != nil && (o.Code == audit.TimeContradiction || o.Code == audit.BackDated) {
@@ -204,7 +203,7 @@ func (h *handIn) checkLapses(p *world.Party, whole bool) {
 		}
 		observed[entry] = true
 	}
-	h.received(p, func(by *world.Party, st *hotline.Statement, _ *hotline.Receipt) {
+	h.received(p, func(by *Party, st *hotline.Statement, _ *hotline.Receipt) {
 		admits := []hotline.Kind{hotline.KindEscalation, hotline.KindAutomaticAlert, hotline.KindExplanation}
 		// The evading party's own log is needed for what only it has received.
 		if slices.Contains(admits, st.Header.Kind) && by != h.evader() &&
@@ -219,13 +218,13 @@ func (h *handIn) checkLapses(p *world.Party, whole bool) {
 	}
 }
 
-func (c *auditIsFair) checkOtherFindings(h *handIn, p *world.Party) {
+func (c *auditIsFair) checkOtherFindings(h *handIn, p *Party) {
 	if h.wrongClock == nil && h.count(p, "broken", "broken-by-either", "clock-set-back") > 0 ||
 		h.count(p, "not-judged", "root-unconfirmed", "lost-log") > 0 ||
 		p != h.evader() && h.count(p, "no-export", "stale-export", "partial-export") > 0 {
 		h.fail("an honest log is not doubted", p, "%+v; %q", h.findings[p.Code], h.report.NotJudged)
 	}
-	wasDown := slices.ContainsFunc(p.Outages, func(o world.Outage) bool { return o.From > h.begin })
+	wasDown := slices.ContainsFunc(p.Outages, func(o Outage) bool { return o.From > h.begin })
 	if h.count(p, "unreachable") > 0 && !c.cutOff[p] && !wasDown {
 		h.fail("only a party that was off line is called unreachable", p, "%+v", h.findings[p.Code])
 	}
@@ -238,7 +237,7 @@ func (c *auditIsFair) checkOtherFindings(h *handIn, p *world.Party) {
 		h.fail("only a late warning is called late", p, "%+v", h.findings[p.Code])
 	}
 	warned := map[string]bool{}
-	h.received(p, func(by *world.Party, st *hotline.Statement, _ *hotline.Receipt) {
+	h.received(p, func(by *Party, st *hotline.Statement, _ *hotline.Receipt) {
 		header := &st.Header
 		if header.Kind != hotline.KindAlert && header.Kind != hotline.KindAutomaticAlert || by == h.evader() {
 			return
@@ -288,7 +287,7 @@ func (h *handIn) checkContinuingTraffic() {
 // withholds the all-clear.
 func (c *auditIsFair) checkExport(h *handIn) {
 	p, overtaken := h.evader(), false
-	h.received(p, func(_ *world.Party, _ *hotline.Statement, tender *hotline.Receipt) {
+	h.received(p, func(_ *Party, _ *hotline.Statement, tender *hotline.Receipt) {
 		overtaken = overtaken || tender.Index >= c.oldSize
 	})
 	want := map[string]string{"no log": "no-export", "a part of the log": "partial-export"}[h.what]

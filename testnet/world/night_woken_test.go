@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"cmp"
@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(somebodyIsWoken) }) }
@@ -56,12 +55,12 @@ func (c *somebodyIsWoken) judge(n *night) (list []breach) {
 
 // wakes reports whether a page asks officers to act on an item of this check, and not technicians,
 // the director (see notesStayHome) or nobody.
-func wakes(x world.SentPage) bool {
+func wakes(x SentPage) bool {
 	return !slices.Contains([]string{"over", "channel-test", "channel-fault", "not-ready", directorEvent}, x.Event)
 }
 
 // atLeast reports whether a page is an ACTUAL one of an urgent precedence, or of a higher one.
-func atLeast(x world.SentPage, p hotline.Precedence) bool {
+func atLeast(x SentPage, p hotline.Precedence) bool {
 	return wakes(x) && x.Status == "ACTUAL" && (x.Precedence == "FLASH" || x.Precedence == p.String())
 }
 
@@ -74,22 +73,22 @@ func atLeast(x world.SentPage, p hotline.Precedence) bool {
 func (r *partyRecord) couldPage(s span) bool { return r.couldPageUnless(r.n.wasMute, s) }
 
 func (r *partyRecord) couldPageUnless(wasMute func(node string, s span) bool, s span) bool {
-	leaderless := func(o world.Outage) bool { return s.overlaps(span{o.From, cmp.Or(o.To, forever)}) }
+	leaderless := func(o Outage) bool { return s.overlaps(span{o.From, cmp.Or(o.To, forever)}) }
 	return !slices.ContainsFunc(r.Outages, leaderless) && r.hadPagingNode(wasMute, s.from, s)
 }
 
 // survivorCouldPage reports whether the party had no leader all the time, but a node from before
 // with a working waking channel. That waits a minute for a leader.
 func (r *partyRecord) survivorCouldPage(s span) bool {
-	return slices.ContainsFunc(r.Outages, func(o world.Outage) bool {
+	return slices.ContainsFunc(r.Outages, func(o Outage) bool {
 		return o.From+minute <= s.from && s.until <= o.To && r.hadPagingNode(r.n.wasMute, o.From-second, s)
 	})
 }
 
 // hadPagingNode reports whether some node ran from since to the end of s, and was not mute in s.
 func (r *partyRecord) hadPagingNode(wasMute func(node string, s span) bool, since hotline.Time, s span) bool {
-	ran := func(x world.Run) bool { return x.From <= since && s.until <= cmp.Or(x.To, forever) }
-	return !slices.ContainsFunc(r.n.leaps, s.overlaps) && slices.ContainsFunc(r.Seats, func(seat *world.Seat) bool {
+	ran := func(x Run) bool { return x.From <= since && s.until <= cmp.Or(x.To, forever) }
+	return !slices.ContainsFunc(r.n.leaps, s.overlaps) && slices.ContainsFunc(r.Seats, func(seat *Seat) bool {
 		return slices.ContainsFunc(seat.Runs, ran) && !wasMute(seat.Config.Node, s)
 	})
 }
@@ -219,7 +218,7 @@ func (r *partyRecord) checkPagesStop() (list []breach) {
 }
 
 // isRung reports whether the log records a page, for a duty that was open.
-func (r *partyRecord) isRung(x *world.SentPage) bool {
+func (r *partyRecord) isRung(x *SentPage) bool {
 	log := r.n.logs[r.Code]
 	return slices.ContainsFunc(log, func(e invariants.Logged) bool {
 		intent, ok := e.Content.(*hotline.Page)
@@ -237,9 +236,9 @@ func (r *partyRecord) isRung(x *world.SentPage) bool {
 }
 
 // replacesRung reports whether a page is for an open duty whose ladder the leader could not run.
-func (r *partyRecord) replacesRung(x *world.SentPage) bool {
+func (r *partyRecord) replacesRung(x *SentPage) bool {
 	recent := span{x.At - slack, x.At + slack}
-	down := slices.ContainsFunc(r.Outages, func(o world.Outage) bool { return recent.overlaps(span{o.From, o.To}) })
+	down := slices.ContainsFunc(r.Outages, func(o Outage) bool { return recent.overlaps(span{o.From, o.To}) })
 	return slices.ContainsFunc(r.duties, func(o *invariants.Owed) bool {
 		return o.Subject.String() == x.Statement && openSpan(o).overlaps(recent) &&
 			(down || r.n.wrongClock.affects(r.Party, openSpan(o)) || r.mayStandIn(x, openSpan(o).from))
@@ -247,14 +246,14 @@ func (r *partyRecord) replacesRung(x *world.SentPage) bool {
 }
 
 // mayStandIn reports whether another node than a page's sender has had a fault since a time.
-func (r *partyRecord) mayStandIn(x *world.SentPage, since hotline.Time) bool {
-	return slices.ContainsFunc(r.Seats, func(s *world.Seat) bool {
+func (r *partyRecord) mayStandIn(x *SentPage, since hotline.Time) bool {
+	return slices.ContainsFunc(r.Seats, func(s *Seat) bool {
 		return s.Config.Node != x.Node && hadFault(r.n.faults, s.Config.Node, span{since - slack, x.At + second})
 	})
 }
 
 // explains reports whether an item is a reason for a page that is no rung.
-func (r *partyRecord) explains(it *item, x *world.SentPage) bool {
+func (r *partyRecord) explains(it *item, x *SentPage) bool {
 	recent := span{x.At - slack, x.At + second}
 	misdated := r.n.wrongClock.affects(r.Party, span{it.open.from - slack, x.At})
 	if misdated {
@@ -272,7 +271,7 @@ func (r *partyRecord) explains(it *item, x *world.SentPage) bool {
 		// another reason does not tell the officers of it.
 		last := r.lastPageOf(x.Event, it, recent.from)
 		return last < it.open.from || slices.ContainsFunc(r.Leaders,
-			func(l world.Leadership) bool { return l.From <= x.At && last < l.From })
+			func(l Leadership) bool { return l.From <= x.At && last < l.From })
 	}
 	return !slices.ContainsFunc(r.taken(it, it.open.from+second), func(s span) bool {
 		// A call about other items does not cover one that was not late yet.
@@ -282,8 +281,8 @@ func (r *partyRecord) explains(it *item, x *world.SentPage) bool {
 
 // followsSpare reports whether another channel has taken this very page before. The officer's own
 // channel is then tried further.
-func (r *partyRecord) followsSpare(x *world.SentPage) bool {
-	return slices.ContainsFunc(r.Pages, func(y world.SentPage) bool {
+func (r *partyRecord) followsSpare(x *SentPage) bool {
+	return slices.ContainsFunc(r.Pages, func(y SentPage) bool {
 		return y.At < x.At && y.Key == x.Key && y.Repeat == x.Repeat && y.Server != x.Server
 	})
 }

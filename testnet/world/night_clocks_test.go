@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"slices"
@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 func init() {
@@ -18,7 +17,7 @@ func init() {
 
 // clockNote is the time in which the clock of a party, or else the time of its log, was wrong.
 type clockNote struct {
-	party *world.Party
+	party *Party
 	span
 	by      hotline.Time            // in either direction
 	stands  span                    // the log waits for the corrected clock
@@ -32,7 +31,7 @@ const technicianWait = 3 * minute
 // misstartClock restarts a party of one node with a wrong clock, and later with a right one. A
 // FLASH arrives while the log's time is ahead. The audit of such a night proves less, so odd seeds
 // have none.
-func (n *night) misstartClock(p *world.Party) {
+func (n *night) misstartClock(p *Party) {
 	peer := n.peerOf(p)
 	if n.seed%2 == 1 || n.wrongClock != nil || len(p.Seats) > 1 || peer.Leader() == nil ||
 		n.Net.Severed(p.Subnet, peer.Subnet) || p.Failing.Swap(true) {
@@ -56,7 +55,7 @@ func (n *night) misstartClock(p *world.Party) {
 	n.flashToSleepers(peer, p)
 }
 
-func (n *night) restartWithClock(p *world.Party, skew hotline.Time) {
+func (n *night) restartWithClock(p *Party, skew hotline.Time) {
 	n.note("%s restarts with its clock %d minutes ahead", p.Code, skew/minute)
 	n.wrongClock.dateEntries()
 	p.Down()
@@ -66,10 +65,10 @@ func (n *night) restartWithClock(p *world.Party, skew hotline.Time) {
 	for p.Leader() == nil {
 		time.Sleep(time.Second)
 	}
-	time.Sleep(world.Settle)
+	time.Sleep(Settle)
 }
 
-func (n *night) flashToSleepers(from, p *world.Party) {
+func (n *night) flashToSleepers(from, p *Party) {
 	delete(n.asleep, from)
 	n.write(from, hotline.KindText, "", form.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})
 	n.asleep[p] = max(n.asleep[p], n.Now()+n.minutes(15, 40))
@@ -86,12 +85,12 @@ func (c *clockNote) dateEntries() {
 }
 
 // affects reports whether a party's times were wrong during a span. c may be nil.
-func (c *clockNote) affects(p *world.Party, s span) bool {
+func (c *clockNote) affects(p *Party, s span) bool {
 	return c != nil && c.party == p && s.overlaps(span{c.from, c.until + 2*minute})
 }
 
 // trueLog returns a party's log with the times at which its entries were really written.
-func (n *night) trueLog(p *world.Party) []invariants.Logged {
+func (n *night) trueLog(p *Party) []invariants.Logged {
 	log := slices.Clone(n.logs[p.Code])
 	if c := n.wrongClock; c != nil && c.party == p {
 		for i, at := range c.written {
@@ -127,7 +126,7 @@ func (r *partyRecord) checkRepeated(it *item) []breach {
 }
 
 func (c *clockNote) pagedTechnician() bool {
-	return slices.ContainsFunc(c.party.PagesSoFar(), func(x world.SentPage) bool {
+	return slices.ContainsFunc(c.party.PagesSoFar(), func(x SentPage) bool {
 		return x.At <= c.from+technicianWait && strings.Contains(x.Duty, "clock-contradicted")
 	})
 }
@@ -151,7 +150,7 @@ func (wrongClockIsLoud) judge(n *night) []breach {
 
 // electWrongClock restarts a group of three, of which one node has a wrong clock and is the first
 // to call an election. One FLASH waits for that election, and another follows it.
-func (n *night) electWrongClock(*world.Party) {
+func (n *night) electWrongClock(*Party) {
 	p := n.Parties[0]
 	if len(p.Seats) == 1 || p.Leader() == nil || p.Failing.Swap(true) {
 		return
@@ -171,7 +170,7 @@ func (n *night) electWrongClock(*world.Party) {
 	for _, s := range p.Seats {
 		p.Start(s)
 	}
-	time.Sleep(world.Wary)
+	time.Sleep(Wary)
 	n.flashToSleepers(peer, p)
 	n.wait(n.minutes(1, 12))
 
@@ -182,12 +181,12 @@ func (n *night) electWrongClock(*world.Party) {
 	p.Stop(odd, false)
 	odd.Skew, odd.Config.Group = 0, usual
 	p.Start(odd)
-	time.Sleep(world.Wary)
+	time.Sleep(Wary)
 	n.oddClocks = append(n.oddClocks, span{from, n.Now()})
 	p.Failing.Store(false)
 }
 
-func (n *night) hadOddClock(p *world.Party, s span) bool {
+func (n *night) hadOddClock(p *Party, s span) bool {
 	return p == n.Parties[0] && slices.ContainsFunc(n.oddClocks, s.overlaps)
 }
 

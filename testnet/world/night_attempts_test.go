@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(noPageIsGivenUp) }) }
@@ -42,12 +41,12 @@ func (n *night) losePhoneForLong() {
 	seat := p.Seats[0]
 	note := &nodeNote{seat.Config.Node, span{n.Now(), forever}}
 	n.faults, n.mutes = append(n.faults, note), append(n.mutes, note)
-	n.note("on %s, %s %s for %v", note.node, world.PhoneChannel, world.Refuses, longOutage)
-	seat.BreakChannel(world.PhoneChannel, world.Refuses)
+	n.note("on %s, %s %s for %v", note.node, PhoneChannel, Refuses, longOutage)
+	seat.BreakChannel(PhoneChannel, Refuses)
 	n.write(n.Parties[0], hotline.KindText, "",
 		form.Answers{"to": {string(p.Code)}, "precedence": {"ROUTINE"}, "status": {"ACTUAL"}})
 	time.Sleep(longOutage)
-	seat.BreakChannel(world.PhoneChannel, world.Works)
+	seat.BreakChannel(PhoneChannel, Works)
 	note.until = n.Now()
 	time.Sleep(time.Second)
 	n.step()
@@ -91,7 +90,7 @@ func (c *noPageIsGivenUp) calmWithin(r *partyRecord, s span) (calm span, found b
 }
 
 func (r *partyRecord) wasFreeOfFaults(s span) bool {
-	hadAnyFault := func(seat *world.Seat) bool { return hadFault(r.n.faults, seat.Config.Node, s) }
+	hadAnyFault := func(seat *Seat) bool { return hadFault(r.n.faults, seat.Config.Node, s) }
 	return r.couldPage(s) && !slices.ContainsFunc(r.Seats, hadAnyFault)
 }
 
@@ -159,9 +158,9 @@ func (x *loggedPage) isExcused(r *partyRecord) bool {
 // hasArrived reports whether the phone took the page from any node until a time. In a flood, one
 // that counts the waiting duties stands for it.
 func (x *loggedPage) hasArrived(r *partyRecord, officer string, until hotline.Time) bool {
-	return slices.ContainsFunc(r.Pages, func(sent world.SentPage) bool {
+	return slices.ContainsFunc(r.Pages, func(sent SentPage) bool {
 		isSame := sent.Statement == x.rung.Subject.String() && slices.Contains(sent.Targets, officer)
-		return wakes(sent) && sent.Server == world.ChannelServers[world.PhoneChannel] &&
+		return wakes(sent) && sent.Server == ChannelServers[PhoneChannel] &&
 			x.open.from-slack <= sent.At && sent.At <= until &&
 			sent.Peer == x.rung.Peer && sent.Office == x.rung.Office && sent.Duty == x.rung.Duty.String() &&
 			(isSame || sent.Waiting > 1)

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(caseIsTheLog) }) }
@@ -25,7 +24,7 @@ type caseIsTheLog struct {
 
 // caseLook is all that an officer could learn of a case while the log stood still.
 type caseLook struct {
-	party  *world.Party
+	party  *Party
 	at     hotline.Time
 	status *desk.StatusView
 	desk   *words.Case

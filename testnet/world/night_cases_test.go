@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"maps"
@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/testnet/world"
 )
 
 // The acts of this file take a case several steps further, since single acts at random would
@@ -37,7 +36,7 @@ func (n *night) label() string {
 
 // finish runs an act of a party, has its drafts released, and waits for the delivery. It returns
 // the last statement that was sent, or nil.
-func (n *night) finish(p *world.Party, act func()) *hotline.Statement {
+func (n *night) finish(p *Party, act func()) *hotline.Statement {
 	sent, drafts := len(n.sent), len(n.drafts)
 	act()
 	for _, note := range n.drafts[drafts:] {
@@ -52,12 +51,12 @@ func (n *night) finish(p *world.Party, act func()) *hotline.Statement {
 	return n.sent[len(n.sent)-1]
 }
 
-func (n *night) send(p *world.Party, kind hotline.Kind, subject string, given form.Answers) *hotline.Statement {
+func (n *night) send(p *Party, kind hotline.Kind, subject string, given form.Answers) *hotline.Statement {
 	return n.finish(p, func() { n.write(p, kind, subject, given) })
 }
 
 // warnAtOnce does what hotline warn does.
-func (n *night) warnAtOnce(p *world.Party, source string, given form.Answers) *hotline.Statement {
+func (n *night) warnAtOnce(p *Party, source string, given form.Answers) *hotline.Statement {
 	given["answer"], given["precedence"] = []string{"yes", "yes", "yes", "yes"}, []string{n.precedence().String()}
 	return n.finish(p, func() {
 		n.as(p, "O1", "warn", func(d *atDesk) error {
@@ -84,10 +83,10 @@ func (n *night) warnAtOnce(p *world.Party, source string, given form.Answers) *h
 }
 
 // warnVictims warns one or two parties of traffic to their addresses.
-func (n *night) warnVictims(p *world.Party) {
+func (n *night) warnVictims(p *Party) {
 	first := n.peerOf(p)
 	given := n.labelled(form.Answers{"indicator": {n.newName().String()}})
-	for _, victim := range []*world.Party{first, pick(n.World, first, n.peerOf(p, first), n.peerOf(p, first))} {
+	for _, victim := range []*Party{first, pick(n.World, first, n.peerOf(p, first), n.peerOf(p, first))} {
 		row, _ := n.newRow(p, victim)
 		given["observation"] = append(given["observation"], row)
 	}
@@ -95,9 +94,9 @@ func (n *night) warnVictims(p *world.Party) {
 }
 
 // warnInSteps assesses a case for one party after another before it sends the alert.
-func (n *night) warnInSteps(p *world.Party) {
+func (n *night) warnInSteps(p *Party) {
 	first := n.peerOf(p)
-	victims := []*world.Party{first, n.peerOf(p, first)}
+	victims := []*Party{first, n.peerOf(p, first)}
 	given := form.Answers{"status": {pick(n.World, "ACTUAL", "EXERCISE")}}
 	for _, victim := range victims {
 		row, _ := n.newRow(p, victim)
@@ -122,7 +121,7 @@ func (n *night) warnInSteps(p *world.Party) {
 }
 
 // notify opens a case with a notice, whose label binds its readers too.
-func (n *night) notify(p *world.Party) {
+func (n *night) notify(p *Party) {
 	to := n.peerOf(p)
 	st := n.send(p, hotline.KindInformation, "", form.Answers{"to": {string(to.Code)},
 		"tlp": {pick(n.World, "RED", "GREEN", "CLEAR")}})
@@ -133,7 +132,7 @@ func (n *night) notify(p *world.Party) {
 }
 
 // inquire lets a victim ask a party to stop traffic, whose trail leads on to a third one.
-func (n *night) inquire(victim *world.Party) {
+func (n *night) inquire(victim *Party) {
 	asked := n.peerOf(victim)
 	third := n.peerOf(victim, asked)
 	row, target := n.newRow(asked, victim)
@@ -174,7 +173,7 @@ func (n *night) inquire(victim *world.Party) {
 }
 
 // returnToCase goes on with any case of the night.
-func (n *night) returnToCase(*world.Party) {
+func (n *night) returnToCase(*Party) {
 	n.carryOn(n.sentOne(func(st *hotline.Statement) bool { return st.InCase() != nil && len(st.Header.To) > 0 }), 1+n.Roll(3))
 }
 
@@ -244,7 +243,7 @@ func (n *night) answerOrAdd(st *hotline.Statement) {
 	}
 }
 
-func (n *night) acknowledgeWithNote(p *world.Party, of *hotline.Statement) {
+func (n *night) acknowledgeWithNote(p *Party, of *hotline.Statement) {
 	n.as(p, "L1", "acknowledge with a note", func(d *atDesk) error {
 		return d.acknowledge(of.ID, &hotline.Note{Text: d.words(n.carelessMention(p, of.InCase()))})
 	})

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(correctionsHold) }) }
@@ -66,7 +65,7 @@ func (d *atDesk) sendPlain(kind hotline.Kind, subject string, given form.Answers
 
 // releaseAtOneInstant checks and signs each draft before the first one reaches the log, as desks do
 // that release at the same time.
-func (n *night) releaseAtOneInstant(p *world.Party, drafts []hotline.ID) {
+func (n *night) releaseAtOneInstant(p *Party, drafts []hotline.ID) {
 	var signed [][]byte
 	for _, id := range drafts {
 		n.as(p, "R1", "countersign", func(d *atDesk) error {

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"context"
@@ -23,14 +23,13 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/long"
-	"example.org/hotline/testnet/world"
 )
 
 // stage is for a short story without faults, in which scripts act for three parties. Unlike a night, it
 // plays each of its acts, so it fails if a branch was not reached.
 type stage struct {
 	*night
-	us      *world.Party
+	us      *Party
 	desks   map[string]*officer.Session // by officer
 	reached map[string]bool
 }
@@ -68,7 +67,7 @@ func startStory(t *testing.T, dir string, seed uint64) *stage {
 	for i := range terms.Alert {
 		terms.Alert[i] = min(terms.Alert[i], int64(alertWithin))
 	}
-	n := &night{World: world.New(t, dir, seed, terms, hotline.MaxSuite, false, 1, 1, 1), seed: seed, terms: terms,
+	n := &night{World: New(t, dir, seed, terms, hotline.MaxSuite, false, 1, 1, 1), seed: seed, terms: terms,
 		contents: map[hotline.ID]content{}, chosenLabels: map[hotline.ID]bool{}}
 	n.start()
 	return &stage{night: n, us: n.Parties[0], desks: map[string]*officer.Session{}, reached: map[string]bool{}}
@@ -93,7 +92,7 @@ func (s *stage) mustHaveReached(branch ...string) {
 }
 
 // shuffled returns the names in a table, in a random order.
-func shuffled[T any](w *world.World, table map[string]T) []string {
+func shuffled[T any](w *World, table map[string]T) []string {
 	names := slices.Sorted(maps.Keys(table))
 	for i := range names {
 		j := w.Roll(int64(i + 1))
@@ -102,7 +101,7 @@ func shuffled[T any](w *world.World, table map[string]T) []string {
 	return names
 }
 
-func (s *stage) desk(p *world.Party, post string) *officer.Session {
+func (s *stage) desk(p *Party, post string) *officer.Session {
 	if s.desks[p.Name(post)] == nil {
 		d, err := p.OpenDesk(post)
 		s.Must(err)
@@ -115,7 +114,7 @@ func (s *stage) desk(p *world.Party, post string) *officer.Session {
 // releaser if both is set.
 type script struct {
 	*stage
-	p       *world.Party
+	p       *Party
 	despite []officer.CautionCode
 	both    bool
 }
@@ -123,7 +122,7 @@ type script struct {
 func (s *stage) ours() script { return script{stage: s, p: s.us} }
 
 // theirs returns the script of another party, which stops at no doubt.
-func (s *stage) theirs(p *world.Party) script { return script{s, p, allDoubts(), true} }
+func (s *stage) theirs(p *Party) script { return script{s, p, allDoubts(), true} }
 
 func allDoubts() (codes []officer.CautionCode) {
 	for _, code := range officer.Doubts() {
@@ -156,7 +155,7 @@ func with(list ...form.Answers) form.Answers {
 	return all
 }
 
-func to(p *world.Party) form.Answers { return form.Answers{"to": {string(p.Code)}} }
+func to(p *Party) form.Answers { return form.Answers{"to": {string(p.Code)}} }
 
 // send does what hotline send does. subject may be nil.
 func (x script) send(kind hotline.Kind, subject *hotline.Statement, a form.Answers) outcome {
@@ -277,7 +276,7 @@ func (s *stage) submit(st *hotline.Statement) {
 }
 
 // crowdOut lets a party send us a crowd of messages, some of them RED.
-func (s *stage) crowdOut(p *world.Party) {
+func (s *stage) crowdOut(p *Party) {
 	s.note("%s sends %d messages", p.Code, crowd)
 	for i := range crowd {
 		label := func(h *hotline.Header) {
@@ -287,7 +286,7 @@ func (s *stage) crowdOut(p *world.Party) {
 		}
 		s.submit(p.Text(s.Now(), s.us.Code, fmt.Sprint("Notice ", i), label, hotlinetest.Precedence(hotline.Routine)))
 	}
-	time.Sleep(world.Settle)
+	time.Sleep(Settle)
 }
 
 // typedRow returns an observation as an officer types it.

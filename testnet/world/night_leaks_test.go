@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"context"
@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(nothingLeaves) }) }
@@ -21,7 +20,7 @@ type nothingLeaves struct{ shown []shownToReader }
 
 // shownToReader is a statement that a node has named to a reader with a ceiling.
 type shownToReader struct {
-	party *world.Party
+	party *Party
 	role  hotline.Role
 	where string
 	id    hotline.ID
@@ -39,7 +38,7 @@ func (c *nothingLeaves) step(n *night) {
 	}
 }
 
-func (c *nothingLeaves) read(n *night, p *world.Party, role hotline.Role) {
+func (c *nothingLeaves) read(n *night, p *Party, role hotline.Role) {
 	ask := func(r *desk.Request) (reply *desk.Reply, err error) {
 		who := desk.Officer{Name: p.Name("X1"), Roles: []hotline.Role{role}}
 		err = p.Leader().Running().Handle(context.Background(), who, r, func(got *desk.Reply) error { reply = got; return nil })

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/testnet/world"
 )
 
 // Promise: no value that we have only under RED or AMBER+STRICT leaves wider, through any act: not
@@ -34,7 +33,7 @@ type labelStory struct {
 // gift is a value that one party has given us, in one statement.
 type gift struct {
 	*mark
-	from    *world.Party
+	from    *Party
 	label   hotline.TLP
 	carrier string
 	isOld   bool // a crowd of statements has followed
@@ -79,7 +78,7 @@ var carriers = map[string]func(x script, value *mark, a form.Answers) outcome{
 var evidence = form.Answers{"obtained": {"sensors"}, "state": {"ended"}, "text": {"See for yourselves."}}
 
 // ask opens a case with a plain question.
-func (x script) ask(p *world.Party) *hotline.Statement {
+func (x script) ask(p *Party) *hotline.Statement {
 	return x.last(x.send(hotline.KindInquiry, nil, with(to(p), form.Answers{"question": {"Is all well?"}})))
 }
 
@@ -100,40 +99,40 @@ func (s *stage) sentenceWith(value *mark) string {
 
 // reuse is an act in which we name a value to a party. a may have a label.
 type reuse struct {
-	do       func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome
+	do       func(l *labelStory, value *mark, p *Party, a form.Answers) outcome
 	hasNoTLP bool // the act takes no label
 }
 
 var reuses = map[string]reuse{
-	"message": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"message": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		return l.ours().send(hotline.KindText, nil, with(a, to(p), l.inOneOf(value, "text")))
 	}},
-	"request": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"request": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		return l.ours().send(hotline.KindInquiry, nil, with(a, to(p), l.inOneOf(value, "question", "indicator", "title")))
 	}},
-	"typed row": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"typed row": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		named := l.inOneOf(value, "question")
 		if addr, err := netip.ParseAddr(value.String()); err == nil {
 			named = with(toStop, form.Answers{"observation": {l.typedRow(value, l.newAddress(l.us, addr.Is6()))}})
 		}
 		return l.ours().send(hotline.KindInquiry, nil, with(a, to(p), named))
 	}},
-	"notice": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"notice": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		a["state"] = []string{"ended"}
 		return l.ours().send(hotline.KindInformation, nil, with(a, to(p), l.inOneOf(value, "text", "indicator", "title")))
 	}},
-	"reply": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"reply": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		a["disposition"] = []string{"final"}
 		return l.ours().send(hotline.KindReply, l.theirs(p).ask(l.us), with(a, l.inOneOf(value, "text")))
 	}},
-	"acknowledgement": {hasNoTLP: true, do: func(l *labelStory, value *mark, p *world.Party, _ form.Answers) outcome {
+	"acknowledgement": {hasNoTLP: true, do: func(l *labelStory, value *mark, p *Party, _ form.Answers) outcome {
 		return l.ours().acknowledge(l.theirs(p).ask(l.us), l.sentenceWith(value))
 	}},
-	"evidence": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"evidence": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		a = with(a, evidence, l.inOneOf(value, "text", "indicator"))
 		return l.ours().send(hotline.KindEvidence, l.theirs(p).ask(l.us), a)
 	}},
-	"attached file": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"attached file": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		a["attached"] = []string{l.writeFile("The first line.\n" + l.sentenceWith(value) + "\n")}
 		o := l.ours().send(hotline.KindEvidence, l.theirs(p).ask(l.us), with(a, evidence))
 		for _, st := range o.logged {
@@ -141,25 +140,25 @@ var reuses = map[string]reuse{
 		}
 		return o
 	}},
-	"warn": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"warn": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		row, _ := l.newRow(l.us, p)
 		a["observation"] = []string{row}
 		return l.ours().warn("", with(a, l.inOneOf(value, "text", "indicator", "title")))
 	}},
-	"supplement": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"supplement": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		row, _ := l.newRow(l.us, p)
 		alert := l.ours().last(l.ours().warn("", form.Answers{"observation": {row}}))
 		return l.ours().send(hotline.KindSupplement, alert, with(a, l.inOneOf(value, "text", "indicator")))
 	}},
-	"handover": {do: func(l *labelStory, value *mark, _ *world.Party, a form.Answers) outcome {
+	"handover": {do: func(l *labelStory, value *mark, _ *Party, a form.Answers) outcome {
 		return l.ours().send(hotline.KindHandover, nil, with(a, l.inOneOf(value, "text")))
 	}},
 	// The author passes every doubt, so only the release can stop it.
-	"release": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"release": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		x := script{stage: l.stage, p: l.us, despite: allDoubts()}
 		return x.send(hotline.KindInquiry, nil, with(a, to(p), l.inOneOf(value, "question", "indicator")))
 	}},
-	"flood": {do: func(l *labelStory, value *mark, p *world.Party, a form.Answers) outcome {
+	"flood": {do: func(l *labelStory, value *mark, p *Party, a form.Answers) outcome {
 		target := l.newAddress(l.us, false)
 		return l.ours().flood(l.logLine(l.newAddress(p, false), target), target, with(a, l.inOneOf(value, "question")))
 	}},
@@ -189,10 +188,10 @@ func (l *labelStory) play() {
 }
 
 // receive lets a party give us a new host name, or an address that no party lists.
-func (l *labelStory) receive(carrier string, from *world.Party, label hotline.TLP) *gift {
+func (l *labelStory) receive(carrier string, from *Party, label hotline.TLP) *gift {
 	value := l.newName()
 	if l.Chance(50) {
-		value = l.newAddress(&world.Party{Subnet: 9}, l.Chance(40))
+		value = l.newAddress(&Party{Subnet: 9}, l.Chance(40))
 	}
 	x := l.theirs(from)
 	x.last(carriers[carrier](x, value, form.Answers{"tlp": {label.String()}}))

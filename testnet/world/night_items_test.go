@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 // This file works out what needed a person, from the statements in a log and the notes of a night.
@@ -71,14 +70,14 @@ var whoCanDo = map[hotline.Duty][]hotline.Role{
 
 // partyRecord is one party's night.
 type partyRecord struct {
-	*world.Party
+	*Party
 	n          *night
 	statements []invariants.Logged // sent or accepted
 	duties     []*invariants.Owed
 	items      []*item
 }
 
-func (n *night) recordOf(p *world.Party) *partyRecord {
+func (n *night) recordOf(p *Party) *partyRecord {
 	r := &partyRecord{Party: p, n: n}
 	log := n.trueLog(p)
 	book, err := invariants.Duties(p.Code, log)

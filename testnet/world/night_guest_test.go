@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return dutiesCanBeDone{} }) }
@@ -25,7 +24,7 @@ func (n *night) startWithGuest() {
 	n.start()
 	_, err := n.Parties[0].Ask(&desk.Request{Publish: &desk.PublishRequest{Document: leave}})
 	n.Must(err)
-	time.Sleep(world.Settle)
+	time.Sleep(Settle)
 }
 
 func (n *night) conventionVersion() uint64 {
@@ -74,7 +73,7 @@ func (n *night) warnAcross(moment hotline.Time) {
 }
 
 // doAllTasks lets a liaison and an operator try each task between the guest and a host.
-func (n *night) doAllTasks(p *world.Party) {
+func (n *night) doAllTasks(p *Party) {
 	for _, post := range []string{"L1", "O1"} {
 		var tasks []words.Task
 		n.as(p, post, "look at Now", func(d *atDesk) error {
@@ -155,6 +154,6 @@ func (r *partyRecord) endWithVisit(it *item) {
 
 // tellsOfRemoval reports whether a page tells the guest of the amendment that removes it. The guest
 // has not signed that, so its authorities are woken.
-func (r *partyRecord) tellsOfRemoval(x *world.SentPage) bool {
+func (r *partyRecord) tellsOfRemoval(x *SentPage) bool {
 	return r.Party == r.n.guest && x.Event == string(desk.CauseAmendment)
 }

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -7,14 +7,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/testnet/world"
 )
 
 // This file is the part of somebodyIsWoken that judges what the woken officer sees.
 
 // screen is what an officer saw at one moment.
 type screen struct {
-	party *world.Party
+	party *Party
 	post  string
 	span
 	status, now []screenRow
@@ -115,7 +114,7 @@ func (r *partyRecord) checkScreen(s *screen) (list []breach) {
 
 // wasPaged reports whether the officer at a screen has got a page that names a draft.
 func (r *partyRecord) wasPaged(s *screen, draft *item) bool {
-	return slices.ContainsFunc(r.Pages, func(x world.SentPage) bool {
+	return slices.ContainsFunc(r.Pages, func(x SentPage) bool {
 		return x.Event == "draft" && x.At < s.from-2*second && x.Statement == draft.subject.ID.String() &&
 			slices.Contains(x.Targets, r.Name(s.post))
 	})

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"bytes"
@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	printed "example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(reportsKeepLabels) }) }
@@ -23,7 +22,7 @@ type reportsKeepLabels struct{ pages []printedPage }
 
 // printedPage is what can be read on the report of a case, or of the night if in is nil.
 type printedPage struct {
-	party *world.Party
+	party *Party
 	at    hotline.Time
 	in    *hotline.CaseID
 	label string

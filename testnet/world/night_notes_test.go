@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"bytes"
@@ -15,14 +15,13 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(notesStayHome) }) }
 
 // memo is an internal note that an officer has tried to write.
 type memo struct {
-	party *world.Party
+	party *Party
 	in    hotline.CaseID
 	mark  *mark
 	kept  bool // the group has confirmed it, or has said that it has it already
@@ -31,7 +30,7 @@ type memo struct {
 // directorCall is an ACTUAL call for the duty director. It surely lasted for open, and may have
 // lasted for possible.
 type directorCall struct {
-	party          *world.Party
+	party          *Party
 	in             hotline.CaseID
 	caller         string
 	open, possible span
@@ -141,7 +140,7 @@ func (c *notesStayHome) step(n *night) {
 }
 
 // readAsBridge returns the events and statements that a reader of every label gets.
-func (c *notesStayHome) readAsBridge(n *night, p *world.Party) (all []byte) {
+func (c *notesStayHome) readAsBridge(n *night, p *Party) (all []byte) {
 	ask := func(r *desk.Request) (reply *desk.Reply, err error) {
 		who := desk.Officer{Name: p.Name("X1"), Roles: []hotline.Role{hotline.ReaderRed}}
 		err = p.Leader().Running().Handle(context.Background(), who, r, func(got *desk.Reply) error {
@@ -204,7 +203,7 @@ func (c *notesStayHome) judge(n *night) []breach {
 
 func (c *notesStayHome) checkCalls(r *partyRecord) {
 	calls := slices.DeleteFunc(slices.Clone(r.n.calls), func(x *directorCall) bool { return x.party != r.Party })
-	pages := slices.DeleteFunc(slices.Clone(r.Pages), func(x world.SentPage) bool {
+	pages := slices.DeleteFunc(slices.Clone(r.Pages), func(x SentPage) bool {
 		return x.Event != directorEvent || x.Status != "ACTUAL"
 	})
 	term := max(hotline.Time(r.n.terms.Acknowledge.At(hotline.Flash)), minute)
@@ -216,7 +215,7 @@ func (c *notesStayHome) checkCalls(r *partyRecord) {
 				// The first page may end in a channel that drops it, but no repetition may.
 				due = call.open.from <= lastTerm.from && r.couldPageUnless(r.n.allChannelsFailed, lastTerm)
 			}
-			if due && !slices.ContainsFunc(pages, func(x world.SentPage) bool {
+			if due && !slices.ContainsFunc(pages, func(x SentPage) bool {
 				return x.At <= t && x.At >= max(lastTerm.from, call.possible.from) &&
 					slices.ContainsFunc(x.Targets, func(name string) bool { return name != call.caller })
 			}) {

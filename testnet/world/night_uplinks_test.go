@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"slices"
@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/testnet/invariants"
-	"example.org/hotline/testnet/world"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return oneLineIsEnough{} }) }
@@ -17,14 +16,14 @@ const carryWait = 3 * time.Second
 
 // cutUplink cuts one node, mostly the leader, off from one peer or from all. It stays in its group.
 // A FLASH leaves at once, and perhaps another when the node's connections have ended.
-func (n *night) cutUplink(*world.Party) {
+func (n *night) cutUplink(*Party) {
 	p := n.Parties[0]
 	leader, peer := p.Leader(), n.peerOf(p)
 	if len(p.Seats) == 1 || leader == nil || n.uplinkLost {
 		return
 	}
 	s, until := pick(n.World, leader, leader, pick(n.World, p.Seats...)), n.faultEnd()
-	peers := pick(n.World, []*world.Party{peer}, n.Parties[1:])
+	peers := pick(n.World, []*Party{peer}, n.Parties[1:])
 	set := func(cut bool) {
 		n.uplinkLost = cut
 		for _, q := range peers {
@@ -35,16 +34,16 @@ func (n *night) cutUplink(*world.Party) {
 	n.note("%s is cut off from %d parties, %s among them, until %s", s.Config.Node, len(peers), peer.Code, clockTime(until))
 	n.At(until, func() {
 		set(false)
-		time.Sleep(world.Wary)
+		time.Sleep(Wary)
 	})
 	n.flashOverOtherLine(p, peer)
 	if n.Chance(50) {
-		time.Sleep(world.Wary)
+		time.Sleep(Wary)
 		n.flashOverOtherLine(p, peer)
 	}
 }
 
-func (n *night) flashOverOtherLine(p, peer *world.Party) {
+func (n *night) flashOverOtherLine(p, peer *Party) {
 	delete(n.asleep, p)
 	before := len(n.sent)
 	n.write(p, hotline.KindText, "", form.Answers{"to": {string(peer.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})

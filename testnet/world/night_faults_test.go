@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/world"
 )
 
 // nodeNote is a time in which a node had some fault.
@@ -33,30 +32,30 @@ func (n *night) faultEnd() hotline.Time { return min(n.Now()+n.minutes(5, 90), n
 const retryPause = 65 * time.Second
 
 // breakChannels breaks the first waking channel, or all, of one node or of all.
-func (n *night) breakChannels(p *world.Party) {
+func (n *night) breakChannels(p *Party) {
 	seats := p.Seats
 	if n.Chance(50) {
-		seats = []*world.Seat{pick(n.World, seats...)}
+		seats = []*Seat{pick(n.World, seats...)}
 	}
-	n.breakChannelsOf(p, seats, []string{world.PhoneChannel, world.SpareChannel}[:1+n.Roll(2)])
+	n.breakChannelsOf(p, seats, []string{PhoneChannel, SpareChannel}[:1+n.Roll(2)])
 }
 
 // muteLeader breaks every channel of a leader whose followers have theirs. A FLASH arrives.
-func (n *night) muteLeader(*world.Party) {
+func (n *night) muteLeader(*Party) {
 	p := n.Parties[0]
 	if leader := p.Leader(); leader != nil && len(p.Seats) > 1 {
-		n.breakChannelsOf(p, []*world.Seat{leader}, []string{world.PhoneChannel, world.SpareChannel})
+		n.breakChannelsOf(p, []*Seat{leader}, []string{PhoneChannel, SpareChannel})
 		n.flashToSleepers(n.peerOf(p), p)
 	}
 }
 
-func (n *night) breakChannelsOf(p *world.Party, seats []*world.Seat, channels []string) {
+func (n *night) breakChannelsOf(p *Party, seats []*Seat, channels []string) {
 	if hasBrokenChannel(p) {
 		return
 	}
-	how, until := pick(n.World, world.Refuses, world.Errs, world.Hangs), n.faultEnd()
-	mute := len(channels) == 2 || seats[0].Config.Pages[len(seats[0].Config.Pages)-1].Name != world.SpareChannel
-	set := func(how world.Breakage) {
+	how, until := pick(n.World, Refuses, Errs, Hangs), n.faultEnd()
+	mute := len(channels) == 2 || seats[0].Config.Pages[len(seats[0].Config.Pages)-1].Name != SpareChannel
+	set := func(how Breakage) {
 		for _, s := range seats {
 			for _, c := range channels {
 				s.BreakChannel(c, how)
@@ -74,7 +73,7 @@ func (n *night) breakChannelsOf(p *world.Party, seats []*world.Seat, channels []
 		n.mutes = append(n.mutes, notes...)
 	}
 	n.At(until, func() {
-		set(world.Works)
+		set(Works)
 		for _, note := range notes {
 			note.until = n.Now()
 		}
@@ -85,7 +84,7 @@ func (n *night) breakChannelsOf(p *world.Party, seats []*world.Seat, channels []
 }
 
 // noteMute notes a fault after which only the other nodes must page, and plans its end.
-func (n *night) noteMute(s *world.Seat, what string, end func()) {
+func (n *night) noteMute(s *Seat, what string, end func()) {
 	note, until := &nodeNote{s.Config.Node, span{n.Now(), forever}}, n.faultEnd()
 	n.mutes, n.faults = append(n.mutes, note), append(n.faults, note)
 	n.note("on %s, %s until %s", s.Config.Node, what, clockTime(until))
@@ -97,7 +96,7 @@ func (n *night) noteMute(s *world.Seat, what string, end func()) {
 }
 
 // mostlyLeader returns a node of the first party, or nil if that has no follower or no leader.
-func (n *night) mostlyLeader() *world.Seat {
+func (n *night) mostlyLeader() *Seat {
 	p := n.Parties[0]
 	if leader := p.Leader(); leader != nil && len(p.Seats) > 1 {
 		return pick(n.World, leader, leader, leader, pick(n.World, p.Seats...))
@@ -106,7 +105,7 @@ func (n *night) mostlyLeader() *world.Seat {
 }
 
 // refuseOfficer has the service refuse one liaison's pages from one node. A FLASH arrives.
-func (n *night) refuseOfficer(*world.Party) {
+func (n *night) refuseOfficer(*Party) {
 	p, s := n.Parties[0], n.mostlyLeader()
 	if s == nil || hadFault(n.faults, s.Config.Node, span{n.Now(), forever}) {
 		return
@@ -118,28 +117,28 @@ func (n *night) refuseOfficer(*world.Party) {
 }
 
 // freezeLoop stops any one loop of a node. A FLASH arrives.
-func (n *night) freezeLoop(*world.Party) {
+func (n *night) freezeLoop(*Party) {
 	p, s := n.Parties[0], n.mostlyLeader()
 	if s == nil || p.Failing.Swap(true) {
 		return
 	}
-	loop := pick(n.World, slices.DeleteFunc(s.Loops(), func(name string) bool { return name == world.LogReader })...)
+	loop := pick(n.World, slices.DeleteFunc(s.Loops(), func(name string) bool { return name == LogReader })...)
 	thaw := s.Freeze(loop)
 	n.noteMute(s, fmt.Sprintf("the loop %q is frozen", loop), func() {
 		thaw()
 		p.Failing.Store(false)
 	})
 	n.flashToSleepers(n.peerOf(p), p)
-	time.Sleep(world.Wary) // loops are timed in ticks, which no skip adds
+	time.Sleep(Wary) // loops are timed in ticks, which no skip adds
 }
 
 // stallLog has nobody read the log of a leader, which excuses nothing. A FLASH arrives.
-func (n *night) stallLog(p *world.Party) {
+func (n *night) stallLog(p *Party) {
 	s := p.Leader()
 	if s == nil || p.Failing.Swap(true) {
 		return
 	}
-	thaw, until := s.Freeze(world.LogReader), n.faultEnd()
+	thaw, until := s.Freeze(LogReader), n.faultEnd()
 	n.note("nobody reads the log of %s until %s", s.Config.Node, clockTime(until))
 	n.At(until, func() {
 		thaw()
@@ -148,36 +147,36 @@ func (n *night) stallLog(p *world.Party) {
 	n.flashToSleepers(n.peerOf(p), p)
 }
 
-func hasBrokenChannel(p *world.Party) bool {
-	return slices.ContainsFunc(p.Seats, func(s *world.Seat) bool { return s.BreakageAt(world.ChannelServers[world.PhoneChannel]) != world.Works })
+func hasBrokenChannel(p *Party) bool {
+	return slices.ContainsFunc(p.Seats, func(s *Seat) bool { return s.BreakageAt(ChannelServers[PhoneChannel]) != Works })
 }
 
 // dropPages has the first of two waking channels answer "queued" and wake nobody, as an on-call
 // service does in a maintenance window. A FLASH arrives meanwhile.
-func (n *night) dropPages(p *world.Party) {
-	if pages := p.Seats[0].Config.Pages; pages[len(pages)-1].Name != world.SpareChannel || hasBrokenChannel(p) {
+func (n *night) dropPages(p *Party) {
+	if pages := p.Seats[0].Config.Pages; pages[len(pages)-1].Name != SpareChannel || hasBrokenChannel(p) {
 		return
 	}
 	until := n.faultEnd()
-	n.note("on all nodes of %s, %s %s until %s", p.Code, world.PhoneChannel, world.Drops, clockTime(until))
+	n.note("on all nodes of %s, %s %s until %s", p.Code, PhoneChannel, Drops, clockTime(until))
 	for _, s := range p.Seats {
 		note := &nodeNote{s.Config.Node, span{n.Now(), forever}}
 		n.drops = append(n.drops, note)
-		s.BreakChannel(world.PhoneChannel, world.Drops)
+		s.BreakChannel(PhoneChannel, Drops)
 		n.At(until, func() {
-			s.BreakChannel(world.PhoneChannel, world.Works)
+			s.BreakChannel(PhoneChannel, Works)
 			note.until = n.Now()
 		})
 	}
 	n.flashToSleepers(n.peerOf(p), p)
 }
 
-func (n *night) cutOneLine(p *world.Party) { n.cut(p, n.faultEnd(), n.peerOf(p)) }
+func (n *night) cutOneLine(p *Party) { n.cut(p, n.faultEnd(), n.peerOf(p)) }
 
 // cutAllLines leaves no third party to pass a statement on.
-func (n *night) cutAllLines(p *world.Party) { n.cut(p, n.faultEnd(), n.Parties...) }
+func (n *night) cutAllLines(p *Party) { n.cut(p, n.faultEnd(), n.Parties...) }
 
-func (n *night) cut(p *world.Party, until hotline.Time, peers ...*world.Party) {
+func (n *night) cut(p *Party, until hotline.Time, peers ...*Party) {
 	for _, q := range peers {
 		if q != p && !n.Net.Severed(p.Subnet, q.Subnet) {
 			n.note("the line between %s and %s is cut until %s", p.Code, q.Code, clockTime(until))
@@ -187,11 +186,11 @@ func (n *night) cut(p *world.Party, until hotline.Time, peers ...*world.Party) {
 }
 
 // loseNodes stops a follower, a leader or a quorum.
-func (n *night) loseNodes(p *world.Party) {
+func (n *night) loseNodes(p *Party) {
 	if n.Chance(50) {
 		p = n.Parties[0] // only this party may have a node that can take over
 	}
-	time.Sleep(world.Settle) // a node that is left alone pages for what it has heard of
+	time.Sleep(Settle) // a node that is left alone pages for what it has heard of
 	from := n.Now()
 	p.Fail(n.faultEnd())
 	for _, s := range p.Seats {
@@ -202,14 +201,14 @@ func (n *night) loseNodes(p *world.Party) {
 }
 
 // loseMajority leaves one node of three alone with an open FLASH.
-func (n *night) loseMajority(*world.Party) {
+func (n *night) loseMajority(*Party) {
 	p := n.Parties[0]
 	if len(p.Seats) == 1 || p.Failing.Swap(true) {
 		return
 	}
 	n.flashToSleepers(n.peerOf(p), p)
-	time.Sleep(world.Settle)
+	time.Sleep(Settle)
 	left := pick(n.World, p.Seats...)
 	n.note("all nodes but %s are down", left.Config.Node)
-	p.Lose(slices.DeleteFunc(slices.Clone(p.Seats), func(s *world.Seat) bool { return s == left }), n.faultEnd())
+	p.Lose(slices.DeleteFunc(slices.Clone(p.Seats), func(s *Seat) bool { return s == left }), n.faultEnd())
 }

@@ -1,4 +1,4 @@
-// Package night is a game that tests promises where features meet. Each seed is one night of acts
+// Package world is a game that tests promises where features meet. Each seed is one night of acts
 // and faults on a virtual network. HACKING says how to add an act or a check.
 //
 // Three or four parties play. Officers open sessions of ops/officer, as the commands do, and nodes
@@ -31,7 +31,7 @@
 // in them (scripts_test.go), and HOTLINE_LONG=1 plays more seeds:
 //   - labels_test.go: a value that we have only under a strict label leaves no wider, in any act.
 //   - silenced_test.go: no statement of another party keeps our warning from a person.
-package night
+package world
 
 import (
 	"cmp"
@@ -47,7 +47,6 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/quick"
-	"example.org/hotline/testnet/world"
 )
 
 var (
@@ -85,19 +84,19 @@ var nightChecks []func() nightCheck
 // breach is a broken promise. Only the first one of each rule is reported.
 type breach struct {
 	rule  string
-	party *world.Party
+	party *Party
 	at    hotline.Time
 	text  string
 }
 
 // night is one game. Its acts run one after another, so its notes need no lock.
 type night struct {
-	*world.World
+	*World
 	seed   uint64
 	terms  hotline.Terms
 	checks []nightCheck
 	begin  hotline.Time
-	asleep map[*world.Party]hotline.Time // until when
+	asleep map[*Party]hotline.Time // until when
 
 	exports []string // the directory of each party's export, in the order of parties
 
@@ -117,7 +116,7 @@ type night struct {
 	logs   invariants.Logs
 	over   bool // only the last step is left
 
-	guest       *world.Party   // joins and leaves; nil if all parties stay
+	guest       *Party         // joins and leaves; nil if all parties stay
 	visit       span           // in which the guest takes part
 	guestWarned []hotline.Time // the moments of the visit that have had their warnings
 	uplinkLost  bool           // a node of the first party is cut off from a peer
@@ -160,7 +159,7 @@ func (n *night) note(format string, args ...any) {
 }
 
 // pick returns a random element.
-func pick[T any](w *world.World, list ...T) T { return list[w.Roll(int64(len(list)))] }
+func pick[T any](w *World, list ...T) T { return list[w.Roll(int64(len(list)))] }
 
 // minutes returns a random time of at least least and less than most minutes.
 func (n *night) minutes(least, most hotline.Time) hotline.Time {
@@ -182,7 +181,7 @@ func nightTerms(seed uint64) hotline.Terms {
 }
 
 func playNight(t *testing.T, seed uint64) *night {
-	n := &night{seed: seed, terms: nightTerms(seed), asleep: map[*world.Party]hotline.Time{}, contents: map[hotline.ID]content{},
+	n := &night{seed: seed, terms: nightTerms(seed), asleep: map[*Party]hotline.Time{}, contents: map[hotline.ID]content{},
 		chosenLabels: map[hotline.ID]bool{}, derived: map[hotline.CaseID]hotline.CaseID{}}
 	for _, newCheck := range nightChecks {
 		n.checks = append(n.checks, newCheck())
@@ -202,7 +201,7 @@ func playNight(t *testing.T, seed uint64) *night {
 		}
 	}()
 	synctest.Test(t, func(t *testing.T) {
-		n.World = world.New(t, dir, seed, n.terms, hotline.MaxSuite, false, sizes...)
+		n.World = New(t, dir, seed, n.terms, hotline.MaxSuite, false, sizes...)
 		defer n.Close()
 		if hasGuest {
 			n.startWithGuest()
@@ -218,11 +217,11 @@ func playNight(t *testing.T, seed uint64) *night {
 func (n *night) start() {
 	n.Stride = nightStride
 	for _, p := range n.Parties {
-		channels := pick(n.World, []string{world.PhoneChannel}, []string{world.PhoneChannel, world.SpareChannel},
-			[]string{world.PhoneChannel, world.SpareChannel}, []string{world.LogChannel, world.PhoneChannel},
-			[]string{world.PhoneChannel, world.WorkshopChannel})
+		channels := pick(n.World, []string{PhoneChannel}, []string{PhoneChannel, SpareChannel},
+			[]string{PhoneChannel, SpareChannel}, []string{LogChannel, PhoneChannel},
+			[]string{PhoneChannel, WorkshopChannel})
 		if len(p.Seats) > 1 && n.seed%4 == 1 {
-			channels = []string{world.PhoneChannel, world.WorkshopChannel}
+			channels = []string{PhoneChannel, WorkshopChannel}
 		}
 		p.Wire(channels...)
 		n.note("%s has %d nodes, and the channels %v", p.Code, len(p.Seats), channels)
@@ -231,12 +230,12 @@ func (n *night) start() {
 			p.Start(s)
 		}
 	}
-	for slices.ContainsFunc(n.Parties, func(p *world.Party) bool { return p.Leader() == nil }) {
+	for slices.ContainsFunc(n.Parties, func(p *Party) bool { return p.Leader() == nil }) {
 		time.Sleep(time.Second)
 	}
-	time.Sleep(world.Settle)
+	time.Sleep(Settle)
 	n.sendNetworks()
-	time.Sleep(world.Settle)
+	time.Sleep(Settle)
 	n.begin = n.Now()
 	n.End = n.begin + 3*day
 }
@@ -313,13 +312,13 @@ func (n *night) report(t *testing.T, list []breach) {
 		}
 	}
 	if len(list) > 0 {
-		t.Logf("go test ./testnet/night -run TestNight -night.first %d -night.seeds 1 -night.story\n%s", n.seed,
-			n.tell([]*world.Party{list[0].party}, list[0].at))
+		t.Logf("go test ./testnet/world -run TestNight -night.first %d -night.seeds 1 -night.story\n%s", n.seed,
+			n.tell([]*Party{list[0].party}, list[0].at))
 	}
 }
 
 // tell returns the story until a time, with the pages of some parties and what their groups said.
-func (n *night) tell(parties []*world.Party, until hotline.Time) string {
+func (n *night) tell(parties []*Party, until hotline.Time) string {
 	unprompted := []hotline.Kind{hotline.KindReject, hotline.KindUnreadable, hotline.KindAutomaticAlert}
 	lines := slices.Clone(n.story)
 	for _, p := range parties {

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"bytes"
@@ -8,15 +8,14 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/testnet/world"
 )
 
 // mark is a value that occurs nowhere else in a night, so that the checks can follow it through
 // statements, screens and exports by searching for its bytes.
 type mark struct {
-	spellings []string     // the first is the usual one
-	victim    *world.Party // whose attacked address it is; nil for an attacker's address, and for a name
-	passOn    bool         // its victim allows others to pass it on
+	spellings []string // the first is the usual one
+	victim    *Party   // whose attacked address it is; nil for an attacker's address, and for a name
+	passOn    bool     // its victim allows others to pass it on
 }
 
 func (m *mark) String() string { return m.spellings[0] }
@@ -33,7 +32,7 @@ func (n *night) newName() *mark {
 }
 
 // newAddress returns an address in a party's networks.
-func (n *night) newAddress(of *world.Party, v6 bool) *mark {
+func (n *night) newAddress(of *Party, v6 bool) *mark {
 	serial := len(n.marks)
 	if v6 {
 		addr := netip.MustParseAddr(fmt.Sprintf("2001:db8:%d::a%03x", of.Subnet, serial))
@@ -48,7 +47,7 @@ func (n *night) newAddress(of *world.Party, v6 bool) *mark {
 }
 
 // newRow returns an observation of traffic between new addresses of two parties, and its target.
-func (n *night) newRow(from, victim *world.Party) (string, *mark) {
+func (n *night) newRow(from, victim *Party) (string, *mark) {
 	v6 := n.Chance(40)
 	source, target := n.newAddress(from, v6), n.newAddress(victim, v6)
 	target.victim = victim
@@ -111,7 +110,7 @@ func readersOf(st *hotline.Statement) []hotline.Party {
 
 // carelessMention returns a value of a case that an officer should not write without a thought, in
 // any spelling, or "": another party's victim, or a value under a strict label.
-func (n *night) carelessMention(p *world.Party, in *hotline.CaseID) string {
+func (n *night) carelessMention(p *Party, in *hotline.CaseID) string {
 	var victims, secrets []*mark
 	for _, st := range n.sent {
 		h := &st.Header

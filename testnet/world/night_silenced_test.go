@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/testnet/world"
 )
 
 // Promise: no statement of another party keeps our warning from a person. A script's warning leaves,
@@ -42,7 +41,7 @@ func TestNoPartySilencesAWarning(t *testing.T) {
 // attack is traffic from our networks to another party's.
 type attack struct {
 	source, target *mark
-	victim, third  *world.Party
+	victim, third  *Party
 	line, hit      string // how our log shows it, or else the key of our sensor's hit
 }
 
@@ -120,7 +119,7 @@ func (s *stage) warnDespiteLabel(claim string) {
 }
 
 // leftAsOurs reports whether a command has sent some values to a party, with the usual label.
-func (s *stage) leftAsOurs(o outcome, p *world.Party, values ...*mark) bool {
+func (s *stage) leftAsOurs(o outcome, p *Party, values ...*mark) bool {
 	return o.err == nil && slices.ContainsFunc(o.logged, func(st *hotline.Statement) bool {
 		isMissing := func(m *mark) bool { return !slices.Contains(s.contentOf(st).marks, m) }
 		return slices.Contains(st.Header.To, p.Code) && st.Label() == hotline.TLPAmber && !slices.ContainsFunc(values, isMissing)
@@ -202,7 +201,7 @@ var misleadingLists = map[string]func(s *stage, a *attack){
 func hostOf(m *mark) netip.Prefix { return netip.PrefixFrom(addrOf(m), addrOf(m).BitLen()) }
 
 // list sends us a party's list of networks.
-func (s *stage) list(p *world.Party, networks ...netip.Prefix) {
+func (s *stage) list(p *Party, networks ...netip.Prefix) {
 	act, err := s.desk(p, "L1").PrepareNetworks(context.Background(), networks, []hotline.Party{s.us.Code})
 	x := s.theirs(p)
 	x.last(x.sign("networks", form.Answers{"network": {fmt.Sprint(networks)}}, act, err))
@@ -245,7 +244,7 @@ func (s *stage) checkReachesAPerson(after string, o outcome) {
 	}
 
 	detection := o.logged[0]
-	isOfDetection := func(x world.SentPage) bool {
+	isOfDetection := func(x SentPage) bool {
 		return wakes(x) && x.Statement == detection.ID.String() && len(x.Targets) > 0
 	}
 	for until := s.Now() + assessWithin; !slices.ContainsFunc(s.us.PagesSoFar(), isOfDetection); s.wait(minute) {

@@ -1,4 +1,4 @@
-package night
+package world
 
 import (
 	"context"
@@ -15,13 +15,12 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/words"
-	"example.org/hotline/testnet/world"
 )
 
 // nightActs is what can happen to a party, and how often.
 var nightActs = []struct {
 	weight int64
-	do     func(*night, *world.Party)
+	do     func(*night, *Party)
 }{
 	{24, (*night).writeAnyKind},
 	{8, (*night).warn},
@@ -57,7 +56,7 @@ var nightActs = []struct {
 	{8, (*night).evade},
 }
 
-func (n *night) drawAct() func(*night, *world.Party) {
+func (n *night) drawAct() func(*night, *Party) {
 	var total int64
 	for _, a := range nightActs {
 		total += a.weight
@@ -80,14 +79,14 @@ type draftNote struct {
 
 // takeNote says that an officer took what a party waited for from a peer.
 type takeNote struct {
-	party *world.Party
+	party *Party
 	peer  hotline.Party
 	at    hotline.Time
 }
 
 // rotaNote is a ladder on which the first and the second liaison and operator take turns.
 type rotaNote struct {
-	party        *world.Party
+	party        *Party
 	since, begin hotline.Time // when it was submitted, and when the first shift began
 	shift        hotline.Time
 }
@@ -96,7 +95,7 @@ type rotaNote struct {
 type atDesk struct {
 	*officer.Session
 	n    *night
-	p    *world.Party
+	p    *Party
 	post string
 	ctx  context.Context
 
@@ -107,7 +106,7 @@ var errNothingToDo = errors.New("there is nothing to do")
 
 // as runs one command of an officer, unless the party sleeps or is down. A refusal is part of the
 // story.
-func (n *night) as(p *world.Party, post, what string, do func(*atDesk) error) {
+func (n *night) as(p *Party, post, what string, do func(*atDesk) error) {
 	if n.Now() < n.asleep[p] || p.Leader() == nil {
 		return
 	}
@@ -140,8 +139,8 @@ func postsOf(roles ...hotline.Role) (posts []string) {
 var deskPosts = postsOf(hotline.Liaison, hotline.Operator, hotline.Releaser, hotline.Authority)
 
 // peerOf returns a random party other than these.
-func (n *night) peerOf(not ...*world.Party) *world.Party {
-	return pick(n.World, slices.DeleteFunc(slices.Clone(n.Parties), func(p *world.Party) bool { return slices.Contains(not, p) })...)
+func (n *night) peerOf(not ...*Party) *Party {
+	return pick(n.World, slices.DeleteFunc(slices.Clone(n.Parties), func(p *Party) bool { return slices.Contains(not, p) })...)
 }
 
 // noteSent notes the result of a submission.
@@ -178,14 +177,14 @@ func (n *night) endDraft(id hotline.ID) {
 }
 
 // write sends a statement of a kind as an officer who may sign it.
-func (n *night) write(p *world.Party, kind hotline.Kind, subject string, given form.Answers) {
+func (n *night) write(p *Party, kind hotline.Kind, subject string, given form.Answers) {
 	n.as(p, pick(n.World, postsOf(kind.Rules().Authors[0]...)...), "write "+kind.String(), func(d *atDesk) error {
 		return d.sendForm(form.Of(kind), subject, given)
 	})
 }
 
 // writeAnyKind draws from the table of kinds, until it finds one that the party can write now.
-func (n *night) writeAnyKind(p *world.Party) {
+func (n *night) writeAnyKind(p *Party) {
 	kinds := slices.DeleteFunc(hotline.Kinds(), func(r *hotline.Rules) bool { return form.Of(r.Kind) == nil })
 	for tries, before := 0, len(n.story); tries < 4 && len(n.story) == before; tries++ {
 		n.write(p, pick(n.World, kinds...).Kind, "", nil)
@@ -193,7 +192,7 @@ func (n *night) writeAnyKind(p *world.Party) {
 }
 
 // warn goes some of the way from a detection to an alert.
-func (n *night) warn(p *world.Party) {
+func (n *night) warn(p *Party) {
 	subject := ""
 	for _, kind := range []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert} {
 		before := len(n.sent)
@@ -215,7 +214,7 @@ func (n *night) sentOne(fits func(*hotline.Statement) bool) *hotline.Statement {
 }
 
 // writeInWrongCase writes in a peer's case to a third party, which may never have heard of it.
-func (n *night) writeInWrongCase(p *world.Party) {
+func (n *night) writeInWrongCase(p *Party) {
 	st := n.sentOne(func(st *hotline.Statement) bool { return st.InCase() != nil && slices.Contains(st.Header.To, p.Code) })
 	if st == nil {
 		return
@@ -225,7 +224,7 @@ func (n *night) writeInWrongCase(p *world.Party) {
 
 // writeAheadOfCase writes to a third party in a case whose opening is still on its way there. No
 // node can know that this will be rejected.
-func (n *night) writeAheadOfCase(p *world.Party) {
+func (n *night) writeAheadOfCase(p *Party) {
 	opener := n.peerOf(p)
 	third := n.peerOf(p, opener)
 	n.cut(opener, n.faultEnd(), third)
@@ -238,20 +237,20 @@ func (n *night) writeAheadOfCase(p *world.Party) {
 	}
 }
 
-func (n *night) writeInCase(p, to *world.Party, of *hotline.Statement) {
+func (n *night) writeInCase(p, to *Party, of *hotline.Statement) {
 	n.write(p, pick(n.World, hotline.KindText, hotline.KindText, hotline.KindInformation), "",
 		form.Answers{"to": {string(to.Code)}, "case": {of.ID.String()}, "status": {of.Header.Status.String()}})
 }
 
 // writeUnreadable sends a text that its addressee cannot decode, as a faulty program would.
-func (n *night) writeUnreadable(p *world.Party) {
+func (n *night) writeUnreadable(p *Party) {
 	h := p.Header(hotline.KindText, n.Now(), hotlinetest.To(n.peerOf(p).Code), hotlinetest.Precedence(n.precedence()))
 	h.ConventionVersion = n.conventionVersion()
 	st := p.By(h, hotlinetest.AlertBody(), "O1")
 	n.as(p, "O1", "send an unreadable text", func(d *atDesk) error { return d.noteSent(d.Signer().Send(d.ctx, st.Raw, "")) })
 }
 
-func (n *night) retract(p *world.Party) {
+func (n *night) retract(p *Party) {
 	if st := n.sentOne(func(st *hotline.Statement) bool {
 		return st.Header.From == p.Code && st.InCase() != nil && st.Header.Kind.Rules().OpensAck
 	}); st != nil {
@@ -260,7 +259,7 @@ func (n *night) retract(p *world.Party) {
 }
 
 // flood sends one peer more texts than are paged or listed one by one.
-func (n *night) flood(p *world.Party) {
+func (n *night) flood(p *Party) {
 	to, precedence := n.peerOf(p), n.precedence()
 	status := pick(n.World, hotline.Actual, hotline.Actual, hotline.Exercise)
 	n.as(p, "O1", "flood", func(d *atDesk) error {
@@ -290,7 +289,7 @@ func (d *atDesk) look() (*desk.StatusView, *words.Agenda, error) {
 }
 
 // take says that an officer has telephoned a peer.
-func (n *night) take(p *world.Party) {
+func (n *night) take(p *Party) {
 	peer := n.peerOf(p).Code
 	n.as(p, pick(n.World, deskPosts...), "take", func(d *atDesk) error { return d.take(peer) })
 }
@@ -316,7 +315,7 @@ func unlessNotOwed(err error) error {
 }
 
 // doOneTask lets officers look at Now, until one has something to do.
-func (n *night) doOneTask(p *world.Party) {
+func (n *night) doOneTask(p *Party) {
 	for tries, before := 0, len(n.story); tries < 3 && len(n.story) == before; tries++ {
 		n.as(p, pick(n.World, deskPosts...), "do a task", func(d *atDesk) error {
 			_, a, err := d.look()
@@ -370,7 +369,7 @@ func (d *atDesk) release(id hotline.ID) error {
 	return d.noteSent(act.Sent(), err)
 }
 
-func (n *night) acknowledgeAll(p *world.Party) {
+func (n *night) acknowledgeAll(p *Party) {
 	peer := n.peerOf(p).Code
 	n.as(p, pick(n.World, postsOf(hotline.Liaison)...), "acknowledge all", func(d *atDesk) error { return d.acknowledgeAll(peer) })
 }
@@ -386,7 +385,7 @@ func (d *atDesk) acknowledgeAll(peer hotline.Party) error {
 }
 
 // withdrawDraft withdraws the party's oldest draft.
-func (n *night) withdrawDraft(p *world.Party) {
+func (n *night) withdrawDraft(p *Party) {
 	i := slices.IndexFunc(n.drafts, func(d *draftNote) bool { return d.Header.From == p.Code && d.until == forever })
 	if i < 0 {
 		return
@@ -408,7 +407,7 @@ func (n *night) withdrawDraft(p *world.Party) {
 }
 
 // clearDesk ends most of what pages, so that the checks see pages stop.
-func (n *night) clearDesk(p *world.Party) {
+func (n *night) clearDesk(p *Party) {
 	for range n.drafts {
 		n.withdrawDraft(p)
 	}
@@ -420,7 +419,7 @@ func (n *night) clearDesk(p *world.Party) {
 }
 
 // setRota submits a ladder with shifts. Its later rungs may name nobody who can act.
-func (n *night) setRota(p *world.Party) {
+func (n *night) setRota(p *Party) {
 	const shifts = 96
 	note := rotaNote{party: p, begin: n.Now() / minute * minute, shift: pick(n.World, 25*minute, 70*minute)}
 	rota := func(name string, role hotline.Role) hotline.Rota {
@@ -457,7 +456,7 @@ func (n *night) setRota(p *world.Party) {
 	})
 }
 
-func (n *night) fallAsleep(p *world.Party) {
+func (n *night) fallAsleep(p *Party) {
 	n.asleep[p] = n.Now() + n.minutes(20, 120)
 	n.note("the officers of %s sleep until %s", p.Code, clockTime(n.asleep[p]))
 }
