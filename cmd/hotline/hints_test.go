@@ -118,7 +118,7 @@ func nextMoves(t *testing.T) map[string]string {
 	moves := map[string]string{}
 	for _, dir := range []string{".", "internal/cli", "internal/signing", "internal/viewing", "internal/rootkey",
 		"internal/technician", "internal/player", "internal/watch",
-		"../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/internal/*"} {
+		"../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatal(dir, err)

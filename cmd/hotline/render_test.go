@@ -203,7 +203,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go",
 		"../../ops/officer/prose/vote.go", "../../ops/officer/words/business_vote.go",
 		"../../ops/officer/prose/attendance.go", "../../ops/officer/history/flood.go"}
-	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
+	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {
 			t.Fatal(err)

@@ -36,7 +36,7 @@ func TestNoTextJudgesAParty(t *testing.T) {
 	}
 	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline",
 		"../../cmd/hotline/internal/*", "../../ops/officer",
-		"../../ops/officer/words", "../../ops/officer/terminal", "../../ops/officer/internal/*", "../../ops/officer/console",
+		"../../ops/officer/words", "../../ops/officer/terminal", "../../ops/officer/*", "../../ops/officer/console",
 		"../../ops/officer/console/internal/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-const officerInternal = "ops/officer/internal/"
+const officerInternal = "ops/officer/"
 
 // officerSteps lists the steps of a statement. Each imports only earlier ones, and a pure package
 // none that has a connection.
