@@ -124,5 +124,11 @@ run_step() {
 	fi
 	await "step_$1"
 	cat "$scratch/step_$1.out"
-	[ "$(cat "$scratch/step_$1.result")" = 0 ]
+	[ "$(cat "$scratch/step_$1.result")" = 0 ] || failed_with "$scratch/step_$1.out"
+}
+
+# failed_with keeps the last lines of a step's output for the end of the run, and fails.
+failed_with() {
+	tail -n 12 "$1" >>"$scratch/failures"
+	return 1
 }

@@ -117,8 +117,8 @@ func nextMoves(t *testing.T) map[string]string {
 	t.Helper()
 	moves := map[string]string{}
 	for _, dir := range []string{".", "internal/cli", "internal/signing", "internal/viewing", "internal/rootkey",
-		"internal/technician", "internal/player", "internal/watch",
-		"../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/*"} {
+		"internal/technician", "internal/drill", "internal/watch",
+		"../../ops/officer", "../../ops/officer/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatal(dir, err)

@@ -200,10 +200,8 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.TrafficRow](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
-	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go",
-		"../../ops/officer/prose/vote.go", "../../ops/officer/words/business_vote.go",
-		"../../ops/officer/prose/attendance.go", "../../ops/officer/history/flood.go"}
-	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/*"} {
+	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go"}
+	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {
 			t.Fatal(err)

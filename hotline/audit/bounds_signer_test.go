@@ -12,7 +12,7 @@ import (
 // counts, and then the first party in the alphabet, so that the order of the exports plays no part.
 func TestBoundsNameTheirSigners(t *testing.T) {
 	for _, signers := range [][]hotline.Party{{"XC", "XD"}, {"XD", "XC"}} {
-		table := NewBoundsTable(t.TempDir(), 3)
+		table := newBoundsTable(t.TempDir(), 3)
 		defer table.Close()
 		err := errors.Join(table.AddLower(0, "XB", 10), table.AddUpper(2, "XB", 20))
 		for _, p := range signers {
@@ -61,7 +61,7 @@ func (f *faultyLeaves) Update(uint64, func(*leaf)) error {
 func TestFaultOfTheFileIsReported(t *testing.T) {
 	for good := range 2 {
 		leaves := &faultyLeaves{good: good}
-		table := &BoundsTable{size: 1, leaves: leaves}
+		table := &boundsTable{size: 1, leaves: leaves}
 		err := table.Propagate()
 		table.Close()
 		if !errors.Is(err, io.ErrShortWrite) || !leaves.closed {

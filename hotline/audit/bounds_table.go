@@ -1,5 +1,5 @@
 // Package audit finds, for each entry of a log, the span in which it must have been logged
-// (SPEC §7.10). The judge decides which signatures count, and enters them in a [BoundsTable].
+// (SPEC §7.10). The judge decides which signatures count, and enters them in a [boundsTable].
 package audit
 
 import (
@@ -18,8 +18,8 @@ type EntryBounds struct {
 	BeforeBy hotline.Party
 }
 
-// BoundsTable holds the bounds of every entry of one export, in a temporary file.
-type BoundsTable struct {
+// boundsTable holds the bounds of every entry of one export, in a temporary file.
+type boundsTable struct {
 	size    uint64
 	leaves  leafArray
 	signers []hotline.Party // by number; number 0 is no signer
@@ -32,16 +32,16 @@ type leaf struct {
 	afterBy, beforeBy uint32
 }
 
-// leafArray hides a spill.Array from the packages that name BoundsTable.
+// leafArray hides a spill.Array from the packages that name boundsTable.
 type leafArray interface {
 	At(index uint64) (leaf, error)
 	Update(index uint64, modify func(*leaf)) error
 	Close()
 }
 
-// NewBoundsTable returns a table of size entries without bounds. Its file lies in dir.
-func NewBoundsTable(dir string, size uint64) *BoundsTable {
-	return &BoundsTable{size: size, leaves: spill.NewArray(dir, "bounds", size, leafSize, encodeLeaf, decodeLeaf),
+// newBoundsTable returns a table of size entries without bounds. Its file lies in dir.
+func newBoundsTable(dir string, size uint64) *boundsTable {
+	return &boundsTable{size: size, leaves: spill.NewArray(dir, "bounds", size, leafSize, encodeLeaf, decodeLeaf),
 		signers: []hotline.Party{""}, numbers: map[hotline.Party]uint32{}}
 }
 
@@ -60,12 +60,12 @@ func decodeLeaf(b []byte, x *leaf) {
 }
 
 // Size returns the number of entries.
-func (t *BoundsTable) Size() uint64 { return t.size }
+func (t *boundsTable) Size() uint64 { return t.size }
 
-func (t *BoundsTable) Close() { t.leaves.Close() }
+func (t *boundsTable) Close() { t.leaves.Close() }
 
 // number returns the number under which a party is stored, assigning one if needed.
-func (t *BoundsTable) number(p hotline.Party) uint32 {
+func (t *boundsTable) number(p hotline.Party) uint32 {
 	n, ok := t.numbers[p]
 	if !ok {
 		n = uint32(len(t.signers))
@@ -76,7 +76,7 @@ func (t *BoundsTable) number(p hotline.Party) uint32 {
 }
 
 // AddLower records that an entry holds a signature made at the given time, and so cannot be older.
-func (t *BoundsTable) AddLower(entry uint64, signer hotline.Party, at hotline.Time) error {
+func (t *boundsTable) AddLower(entry uint64, signer hotline.Party, at hotline.Time) error {
 	return t.leaves.Update(entry, func(b *leaf) {
 		if at > b.after || at == b.after && signer < t.signers[b.afterBy] {
 			b.after, b.afterBy = at, t.number(signer)
@@ -86,7 +86,7 @@ func (t *BoundsTable) AddLower(entry uint64, signer hotline.Party, at hotline.Ti
 
 // AddUpper records that a signature made at the given time covers an entry, so the entry cannot be
 // newer.
-func (t *BoundsTable) AddUpper(entry uint64, signer hotline.Party, at hotline.Time) error {
+func (t *boundsTable) AddUpper(entry uint64, signer hotline.Party, at hotline.Time) error {
 	return t.leaves.Update(entry, func(b *leaf) {
 		if b.before == 0 || at < b.before || at == b.before && signer < t.signers[b.beforeBy] {
 			b.before, b.beforeBy = at, t.number(signer)
@@ -96,7 +96,7 @@ func (t *BoundsTable) AddUpper(entry uint64, signer hotline.Party, at hotline.Ti
 
 // Propagate applies each lower bound to all later entries, and each upper bound to all earlier
 // ones. Call it once, after the last bound was added.
-func (t *BoundsTable) Propagate() error {
+func (t *boundsTable) Propagate() error {
 	var last leaf
 	inheritLower := func(b *leaf) {
 		if b.after < last.after {
@@ -125,7 +125,7 @@ func (t *BoundsTable) Propagate() error {
 }
 
 // At returns the bounds of an entry.
-func (t *BoundsTable) At(entry uint64) (EntryBounds, error) {
+func (t *boundsTable) At(entry uint64) (EntryBounds, error) {
 	b, err := t.leaves.At(entry)
 	return EntryBounds{b.after, t.signers[b.afterBy], b.before, t.signers[b.beforeBy]}, err
 }

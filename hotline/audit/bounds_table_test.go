@@ -13,7 +13,7 @@ import (
 func TestTimeBoundsMatchAPlainSearch(t *testing.T) {
 	t.Parallel()
 	const size = 7*spill.BlockRecords*spill.MaxBlocks + 13
-	table := NewBoundsTable(t.TempDir(), size)
+	table := newBoundsTable(t.TempDir(), size)
 	defer table.Close()
 	type fact struct {
 		entry uint64

@@ -12,8 +12,8 @@ import (
 // was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
 	// logs holds each log's tables of time bounds, one for each of its exports, in the order given.
-	logs   map[logID][]*BoundsTable
-	tables []*BoundsTable // time bounds of the leaves, one table per export
+	logs   map[logID][]*boundsTable
+	tables []*boundsTable // time bounds of the leaves, one table per export
 	forked map[logID]bool // logs with two histories in the exports
 }
 
@@ -28,9 +28,9 @@ func compareLogIDs(a, b logID) int {
 }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
-	w := &timeBounds{logs: map[logID][]*BoundsTable{}, forked: map[logID]bool{}}
+	w := &timeBounds{logs: map[logID][]*boundsTable{}, forked: map[logID]bool{}}
 	for _, j := range logs {
-		t := NewBoundsTable(dir, j.leaves.Size)
+		t := newBoundsTable(dir, j.leaves.Size)
 		w.tables, w.logs[j.logID] = append(w.tables, t), append(w.logs[j.logID], t)
 	}
 	return w

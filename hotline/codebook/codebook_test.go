@@ -92,7 +92,7 @@ func coded(t *testing.T) map[Key]string {
 			t.Errorf("situation.%s: no code was found", prefix)
 		}
 		for _, c := range codes {
-			want[Key("situation."+prefix+"-"+c)] = "package situation"
+			want[Key("situation."+prefix+"-"+c)] = "package board"
 		}
 	}
 	return want

@@ -34,9 +34,8 @@ func TestNoTextJudgesAParty(t *testing.T) {
 			}
 		}
 	}
-	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline",
-		"../../cmd/hotline/internal/*", "../../ops/officer",
-		"../../ops/officer/words", "../../ops/officer/terminal", "../../ops/officer/*", "../../ops/officer/console",
+	for _, dir := range []string{"../audit", "../audit/*", "../../cmd/hotline-audit", "../../cmd/hotline",
+		"../../cmd/hotline/internal/*", "../../ops/officer", "../../ops/officer/*",
 		"../../ops/officer/console/internal/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {

@@ -42,8 +42,8 @@ type PatternComparison struct {
 	Values   []string // the compared values, without quotes and escapes
 }
 
-// ParsePattern returns the syntax tree of a pattern.
-func ParsePattern(pattern string) (*PatternNode, error) {
+// parsePattern returns the syntax tree of a pattern.
+func parsePattern(pattern string) (*PatternNode, error) {
 	p := &parser{text: pattern}
 	p.nextToken()
 	n := p.parseExpression(false, 0)

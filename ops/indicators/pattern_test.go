@@ -40,7 +40,7 @@ var patterns = map[string]string{
 // Promise: a pattern parses as the STIX grammar says, and a syntax error gives its offset.
 func TestParse(t *testing.T) {
 	for pattern, want := range patterns {
-		n, err := ParsePattern(pattern)
+		n, err := parsePattern(pattern)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = describe(n)
@@ -57,11 +57,11 @@ func FuzzParse(f *testing.F) {
 		f.Add(pattern)
 	}
 	f.Fuzz(func(t *testing.T, pattern string) {
-		n, err := ParsePattern(pattern)
+		n, err := parsePattern(pattern)
 		if err != nil || strings.Count(pattern, "(") > maxDepth/2 {
 			return
 		}
-		again, err := ParsePattern("(" + pattern + ")")
+		again, err := parsePattern("(" + pattern + ")")
 		if err != nil || describe(again) != describe(n) {
 			t.Fatalf("%q changes in parentheses: %v", pattern, err)
 		}

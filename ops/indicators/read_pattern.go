@@ -24,7 +24,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		r.addTrafficRecord(trafficRecord{reportMetadata: from, ends: addressesInText(text)})
 		return
 	}
-	tree, err := ParsePattern(text)
+	tree, err := parsePattern(text)
 	var terms []conjunction
 	if err == nil {
 		budget := min(4096+16*len(text), maxPatternValues, maxReportValues-r.patternValues)

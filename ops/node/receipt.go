@@ -17,7 +17,7 @@ import (
 // but would need a new format between parties.
 type prover struct {
 	store   *store.Store
-	maySign func() error // may wait for guard.HoldLimit
+	maySign func() error // may wait for guard.holdLimit
 	keys    *keyring.Keyring
 	fatal   func(error)
 

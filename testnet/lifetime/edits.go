@@ -47,7 +47,7 @@ func shiftedClock(now func() time.Time) func() time.Time {
 }
 `
 
-const lifelineSource = `package steady
+const lifelineSource = `package group
 
 import (
 	"fmt"

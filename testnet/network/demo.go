@@ -62,8 +62,8 @@ var demoTranslations = []hotline.Translation{
 		"它是否损害或可能损害受保护的服务？", "它是否会进一步蔓延？", "对方是否会据此采取行动？"}},
 }
 
-// VictimTerritory is the second party's territory, if it has a sensor.
-var VictimTerritory = []string{"203.0.113.0/24"}
+// victimTerritory is the second party's territory, if it has a sensor.
+var victimTerritory = []string{"203.0.113.0/24"}
 
 // SampleTerritory holds the first party's networks in the bundled sample feed, and FeedTerritory
 // its networks in the recorded traffic that sensor tests use. A test network has both by default,

@@ -59,7 +59,7 @@ type Options struct {
 	// Territory is the first party's list of networks, in CIDR notation.
 	Territory []string
 	// Sensor gives the second party a sensor, whose log its first node tails (see Network.Feed).
-	// That party also gets VictimTerritory as its territory, and the other parties' lists of
+	// That party also gets victimTerritory as its territory, and the other parties' lists of
 	// networks.
 	Sensor bool
 	// Program runs one node. It is called with the path of a configuration file after these
@@ -209,7 +209,7 @@ func (w *Network) makeParties(opt Options) error {
 			p.territory = opt.Territory
 		}
 		if i == 1 && opt.Sensor {
-			p.territory = VictimTerritory
+			p.territory = victimTerritory
 		}
 		own := ports[i*opt.Nodes : (i+1)*opt.Nodes]
 		if opt.smallPeers && i > 0 {
@@ -250,10 +250,11 @@ func EnsureEmptyDir(dir string) (absDir string, err error) {
 
 // Nodes use ports below the range that systems give to other sockets (32768 and up on Linux, 49152
 // and up elsewhere), because a restarted node must find its port free. Each process takes ports
-// from a block of its own, so simultaneous networks do not compete for the same ports.
+// from a block of its own, so simultaneous networks do not compete for the same ports. The
+// blocks end below 20000, from where the check of stored data takes its ports at random.
 const (
-	portsFrom  = 20000
-	portBlocks = 40
+	portsFrom  = 10000
+	portBlocks = 33
 	portBlock  = 300
 )
 

@@ -55,12 +55,7 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/link/a.go": goFile("strconv", "var x = strconv.IsPrint('a')")}, "strconv.IsPrint depends on"},
 		{fixture{"ops/a.go": goFile("unicode", "var x = unicode.IsPrint('a')")}, ""},
 	},
-	"the officer's steps depend one way": {
-		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"review", "")}, ""},
-		{fixture{officerInternal + "query/a.go": goFile(modulePath+"/"+officerInternal+"compose", "")}, "may not import"},
-		{fixture{officerInternal + "compose/a.go": goFile(modulePath+"/"+officerInternal+"query", "")}, "may not import"},
-	},
-	"no package imports a later folder": {
+	"imports lead only downwards": {
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},
 		{fixture{"ops/node/a.go": goFile(modulePath+"/ops/party/config", "")}, ""},
 		{fixture{"hotline/replica/a_test.go": goFile(modulePath+"/testnet", "")}, ""},
@@ -70,6 +65,12 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"ops/node/page/a.go": goFile(modulePath+"/cmd/internal/tty", "")}, "may not import cmd/internal/tty"},
 		{fixture{"cmd/hotline/a.go": goFile(modulePath+"/testnet", "")}, "may not import testnet"},
 		{fixture{"ops/node/a.go": goFile(modulePath+"/hotline/hotlinetest", "")}, "may not import hotline/hotlinetest"},
+		{fixture{"ops/node/a.go": goFile(modulePath+"/ops/officer/prose", "")}, "may not import ops/officer/prose"},
+		{fixture{"ops/officer/a.go": goFile(modulePath+"/ops/officer/review", "")}, ""},
+		{fixture{"ops/officer/console/internal/web/a.go": goFile(modulePath+"/ops/officer", "")}, ""},
+		{fixture{"ops/officer/query/a.go": goFile(modulePath+"/ops/officer", "")}, "may not import ops/officer"},
+		{fixture{"ops/officer/compose/a.go": goFile(modulePath+"/ops/officer/words", "")}, "may not import"},
+		{fixture{"ops/officer/other/a.go": goFile("time", "")}, "give ops/officer/other a floor"},
 	},
 	"the packages that decide import only each other": {
 		{trusting(goFile(modulePath+"/hotline", "")), ""},

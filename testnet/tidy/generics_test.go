@@ -18,13 +18,12 @@ import (
 var genericHomes = map[string][]string{
 	"github.com/gaissmai/bart":         {"ops/input/ipaddr"},
 	"github.com/benbjohnson/immutable": {"hotline/replica"},
-	// The released link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
-	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "ops/node",
+	// link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
+	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/transport", "hotline/link", "ops/node",
 		"ops/node/", "hotline/replica"},
-	"hotline/audit/internal/spill": {"hotline/audit", "hotline/audit/tally",
-		"hotline/audit/tally", "hotline/audit"},
+	"hotline/audit/internal/spill": {"hotline/audit", "hotline/audit/tally"},
 	// Groups has two short methods.
-	"hotline/audit/tally": {"hotline/audit", "hotline/audit/render"},
+	"hotline/audit/tally": {"hotline/audit/render"},
 }
 
 // Promise: the project stays quick to build. The compiler builds all methods of a generic type
@@ -54,7 +53,7 @@ func TestEachPackageKeepsItsRulesForGenerics(t *testing.T) {
 			}
 			found[owner] = true
 			if !slices.ContainsFunc(genericHomes[owner], func(home string) bool { return covers(home, dir) }) {
-				t.Errorf("%s compiles generic types of %s: put them behind an interface, as networks.Table does", dir, owner)
+				t.Errorf("%s compiles generic types of %s: put them behind an interface, as ipaddr.Networks does", dir, owner)
 			}
 		}
 	}

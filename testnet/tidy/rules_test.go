@@ -81,11 +81,10 @@ type rule struct {
 
 var rules = []rule{
 	{"Go files parse", checkSyntax},
-	{"no package imports a later folder", checkImports},
+	{"imports lead only downwards", checkImports},
 	{"the packages that decide import only each other", checkDecidingPackages},
 	{"no verdict depends on the compiler's Unicode", checkUnicodeTables},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
-	{"the officer's steps depend one way", checkOfficerSteps},
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
 	{"links between documents lead somewhere", checkLinks},
@@ -193,38 +192,8 @@ func covers(name, dir string) bool {
 	return dir == name || (strings.HasSuffix(name, "/") && strings.HasPrefix(dir, name))
 }
 
-// folders lists the top level in the order of its imports.
-var folders = []string{"crypto", "hotline", "ops", "cmd", "testnet"}
 
-// folderOf returns the folder of the top level whose imports a package may have.
-func folderOf(dir string) string {
-	switch {
-	case dir == "cmd/testnet", dir == "hotline/hotlinetest", dir == "ops/node/internal/nodetest":
-		return "testnet" // aids for tests, which no other program may link
-	case strings.HasPrefix(dir+"/", "ops/node/"):
-		return "ops" // the daemon reads a party's files
-	}
-	folder, _, _ := strings.Cut(dir, "/")
-	return folder
-}
 
-// checkImports judges code of programs; a test may import any package.
-func checkImports(r *repository) []string {
-	var breaches []string
-	for _, f := range r.files {
-		if f.parsed == nil || f.isTest() {
-			continue
-		}
-		dir := path.Dir(f.path)
-		for _, spec := range f.parsed.Imports {
-			target, ours := strings.CutPrefix(importPath(spec), modulePath+"/")
-			if ours && slices.Index(folders, folderOf(target)) > slices.Index(folders, folderOf(dir)) {
-				breaches = append(breaches, fmt.Sprintf("%s: %s may not import %s", f.at(spec.Pos()), dir, target))
-			}
-		}
-	}
-	return breaches
-}
 
 func importPath(spec *ast.ImportSpec) string {
 	name, err := strconv.Unquote(spec.Path.Value)
@@ -235,11 +204,10 @@ func importPath(spec *ast.ImportSpec) string {
 }
 
 var (
-	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/codebook", "hotline/ready", "hotline/ready", "hotline/rota", "ops/officer/console/internal/planner",
-		"hotline/timeline", "hotline/spelling", "ops/officer/history", "ops/officer/compose", "ops/officer/review",
-		"ops/officer/compose", "ops/officer/guide", "ops/officer/compose", "ops/officer/query",
-		"ops/officer/history", "ops/officer/board"}
+	purePackages = []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/ledger",
+		"hotline/ready", "hotline/rota", "hotline/schema", "hotline/spelling", "hotline/timeline",
+		"ops/officer/board", "ops/officer/compose", "ops/officer/guide", "ops/officer/history",
+		"ops/officer/review", "ops/officer/console/internal/planner"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

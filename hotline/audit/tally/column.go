@@ -7,25 +7,25 @@ import "example.org/hotline/hotline/audit"
 type outcomeColumn uint8
 
 const (
-	ColumnInTime outcomeColumn = iota
+	columnInTime outcomeColumn = iota
 	// columnLate holds duties that became overdue and were then done, withdrawn or no longer
 	// shown.
 	columnLate
-	// ColumnNotDone holds duties past their deadline that are not done at the end of the log.
-	ColumnNotDone
+	// columnNotDone holds duties past their deadline that are not done at the end of the log.
+	columnNotDone
 	columnRunning   // the log ends before the deadline
 	columnCancelled // the duty was withdrawn or lifted before its deadline
 	columnNotShown  // the exports don't show the outcome
 )
 
-func ColumnOf(v *audit.Verdict) outcomeColumn {
+func columnOf(v *audit.Verdict) outcomeColumn {
 	switch {
 	case audit.LeftUndone(v):
-		return ColumnNotDone
+		return columnNotDone
 	case v.Overdue || v.Outcome == audit.DoneLate:
 		return columnLate
 	case v.Outcome == audit.InTime:
-		return ColumnInTime
+		return columnInTime
 	case v.Outcome == audit.Running:
 		return columnRunning
 	case v.Outcome == audit.Withdrawn || v.Outcome == audit.Lifted:
@@ -35,7 +35,7 @@ func ColumnOf(v *audit.Verdict) outcomeColumn {
 }
 
 // Missed reports whether the deadline passed before the duty ended.
-func (c outcomeColumn) Missed() bool { return c == columnLate || c == ColumnNotDone }
+func (c outcomeColumn) Missed() bool { return c == columnLate || c == columnNotDone }
 
 // onTimePermille returns the share of duties done in time among those done or overdue.
 func onTimePermille(inTime, late, notDone uint64) uint64 {

@@ -128,7 +128,7 @@ func (c *conductCounter) countDuties() error {
 			c.add(v.Party, findingKey{code: AnswerRetracted, status: v.Status, duty: v.Duty}, v.Peer, v.Case)
 		}
 		c.countByOtherClock(&v)
-		switch column := ColumnOf(&v); {
+		switch column := columnOf(&v); {
 		case err != nil:
 			return err
 		case v.Role == audit.Clock && column.Missed():
@@ -141,7 +141,7 @@ func (c *conductCounter) countDuties() error {
 				c.Disputed++
 				noteCase(&c.DisputedCases, &c.MoreDisputedCases, v.Case)
 			}
-			if column == ColumnInTime && v.Unreadable == "" {
+			if column == columnInTime && v.Unreadable == "" {
 				c.add(v.Party, findingKey{code: InTime, status: v.Status}, "", "")
 			}
 		}

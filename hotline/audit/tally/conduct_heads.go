@@ -27,7 +27,7 @@ func NamedLogs(f *Finding) (list []audit.NamedLog) {
 
 // Remainder returns f without what texts tell of apart: rejected outcomes, and NamedLogs.
 func Remainder(f *Finding) *Finding {
-	rest := WithoutRejected(f)
+	rest := withoutRejected(f)
 	rest.Count -= uint64(len(f.namedLogs))
 	return rest
 }

@@ -32,8 +32,8 @@ func (f *Finding) addRejected(s *audit.RequestState) {
 	f.Rejected[i].Count++
 }
 
-// WithoutRejected returns f without the requests that f.Rejected counts. It does not change f.
-func WithoutRejected(f *Finding) *Finding {
+// withoutRejected returns f without the requests that f.Rejected counts. It does not change f.
+func withoutRejected(f *Finding) *Finding {
 	rest := *f
 	for _, x := range f.Rejected {
 		rest.Count -= min(rest.Count, x.Count)

@@ -20,8 +20,8 @@ type delay struct {
 	Time  hotline.Time
 }
 
-// NewDelays returns an empty collection, whose temporary files lie in dir.
-func NewDelays(dir string) *Delays {
+// newDelays returns an empty collection, whose temporary files lie in dir.
+func newDelays(dir string) *Delays {
 	return &Delays{all: spill.NewSorter(dir, "delays", func(a, b *delay) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Time, b.Time))
 	})}

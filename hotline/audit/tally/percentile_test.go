@@ -15,7 +15,7 @@ import (
 func TestPercentilesAreExact(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	k := NewDelays(dir)
+	k := newDelays(dir)
 	random := rand.New(rand.NewPCG(1, 2))
 	groups := make([][]hotline.Time, 5)
 	for i := range spill.MaxInMemory*spill.MaxRuns + 3*spill.MaxInMemory/2 {

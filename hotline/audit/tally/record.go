@@ -32,7 +32,7 @@ func NewRecord(r *audit.Report, p hotline.Party, from, until hotline.Time) (*hot
 			list.Duties = list.Duties[1:]
 		}
 	}
-	requests, err := CountRequestsToParty(r, p, list.From, until)
+	requests, err := countRequestsToParty(r, p, list.From, until)
 	if err != nil {
 		return nil, err
 	}

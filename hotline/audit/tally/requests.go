@@ -116,9 +116,9 @@ func (r *Requests) OmittedRequests() uint64 {
 	return n
 }
 
-// CountRequestsToParty counts the ACTUAL requests to a party in [from, until), for the record of
+// countRequestsToParty counts the ACTUAL requests to a party in [from, until), for the record of
 // its conduct that comes with a question (SPEC §4.36).
-func CountRequestsToParty(r *audit.Report, p hotline.Party,
+func countRequestsToParty(r *audit.Report, p hotline.Party,
 	from, until hotline.Time) ([]hotline.RequestCountRow, error) {
 	// There are at most 72 combinations of request, result and confirmation, so GetOrAdd never
 	// returns nil here.

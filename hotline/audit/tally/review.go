@@ -151,10 +151,10 @@ type reviewCounter struct {
 	whole       map[hotline.Party]bool // the exports show every entry of the party in the period
 }
 
-// NewReviewCounter returns a counter for the duties with a deadline in [from, until).
-func NewReviewCounter(r *audit.Report, from, until hotline.Time) (*reviewCounter, error) {
+// newReviewCounter returns a counter for the duties with a deadline in [from, until).
+func newReviewCounter(r *audit.Report, from, until hotline.Time) (*reviewCounter, error) {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
-		delays: NewDelays(r.TempDir()), whole: map[hotline.Party]bool{},
+		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: audit.FormatDay(from), To: audit.FormatDay(until),
 			Parties: logCoverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {
@@ -229,8 +229,8 @@ func (c *reviewCounter) Add(v *audit.Verdict) error {
 // add counts a duty. logCoversPeriod means that the log shows every entry of the period.
 func (g *ReviewCount) add(v *audit.Verdict, logCoversPeriod bool) {
 	g.Owed++
-	column := ColumnOf(v)
-	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
+	column := columnOf(v)
+	cells := [...]*uint64{columnInTime: &g.InTime, columnLate: &g.Late, columnNotDone: &g.NotDone,
 		columnRunning: &g.Running, columnCancelled: &g.Cancelled, columnNotShown: &g.NotShown}
 	*cells[column]++
 	switch {
@@ -346,7 +346,7 @@ func partyCoverage(r *audit.Report, p hotline.Party, from, until hotline.Time) C
 // NewReview counts the duties with a deadline in [from, until). Duties that no article names are
 // counted in a last article without a name.
 func NewReview(r *audit.Report, articles []Article, from, until hotline.Time) (*Review, error) {
-	c, err := NewReviewCounter(r, from, until)
+	c, err := newReviewCounter(r, from, until)
 	if err != nil {
 		return nil, err
 	}

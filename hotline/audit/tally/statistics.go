@@ -198,7 +198,7 @@ func countStatements(r *audit.Report, s *Statistics) error {
 }
 
 func countDuties(r *audit.Report, s *Statistics) error {
-	delays := NewDelays(r.TempDir())
+	delays := newDelays(r.TempDir())
 	groups := Groups[DutyCount]{}
 	for v, err := range r.Verdicts() {
 		if err != nil {
@@ -238,9 +238,9 @@ func countDuties(r *audit.Report, s *Statistics) error {
 
 func (g *DutyCount) add(v *audit.Verdict) {
 	g.Count++
-	cells := [...]*uint64{ColumnInTime: &g.InTime, columnLate: &g.Late, ColumnNotDone: &g.NotDone,
+	cells := [...]*uint64{columnInTime: &g.InTime, columnLate: &g.Late, columnNotDone: &g.NotDone,
 		columnRunning: &g.Running, columnCancelled: &g.Other, columnNotShown: &g.Other}
-	*cells[ColumnOf(v)]++
+	*cells[columnOf(v)]++
 }
 
 func addLineTestCounts(r *audit.Report, s *Statistics) error {

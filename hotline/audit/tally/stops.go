@@ -155,7 +155,7 @@ func CountSelectedStops(r *audit.Report, parties []hotline.Party) (*Stops, error
 	for i, p := range parties {
 		s.Parties[i].Party, rowOf[p] = p, i
 	}
-	delays, late := NewDelays(r.TempDir()), newLateWarnings(r.TempDir())
+	delays, late := newDelays(r.TempDir()), newLateWarnings(r.TempDir())
 	_, last := r.TimeSpan()
 	end := min(last, cmp.Or(r.Selection().Until, last))
 	for a, err := range r.AllAttacks() {

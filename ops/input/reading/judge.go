@@ -100,7 +100,7 @@ type judge struct {
 }
 
 // judgeRows returns the rows of a document, and gives its records their public ends. A row without a
-// time has none until [DateUndatedRows].
+// time has none until [dateUndatedRows].
 func judgeRows(c Context, doc *assign.Document) (*verdict, *values.Problem) {
 	j := &judge{Context: c, doc: doc, order: doc.Corrections.Order, seen: map[string]int{},
 		opened: map[hotline.TrafficRow]bool{}, daysLater: map[*assign.Record]int{},

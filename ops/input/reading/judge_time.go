@@ -161,8 +161,8 @@ func (j *judge) setTimes(row *Row, r *assign.Record) (open, wrong *values.Proble
 	return cmp.Or(open, openEnd), nil
 }
 
-// DateUndatedRows gives the time of detection to the rows that have none.
-func DateUndatedRows(c Context, rows []Row) {
+// dateUndatedRows gives the time of detection to the rows that have none.
+func dateUndatedRows(c Context, rows []Row) {
 	at := hotline.TimeOf(c.Detected)
 	if c.Detected.IsZero() {
 		at = hotline.TimeOf(c.Now.Truncate(time.Second))

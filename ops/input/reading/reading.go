@@ -118,7 +118,7 @@ func Read(c Context, texts ...string) (*Result, error) {
 			return nil, values.NewProblem(values.WrongMapping, key)
 		}
 	}
-	DateUndatedRows(c, r.Rows)
+	dateUndatedRows(c, r.Rows)
 	return r, nil
 }
 

@@ -8,9 +8,9 @@ import (
 	"runtime"
 )
 
-// ContainPanic calls f, and returns its error, or one that reports its panic. Each goroutine of a channel
+// containPanic calls f, and returns its error, or one that reports its panic. Each goroutine of a channel
 // needs its own call.
-func ContainPanic(f func() error) (err error) {
+func containPanic(f func() error) (err error) {
 	defer func() {
 		value := recover()
 		if value == nil {

@@ -274,7 +274,7 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, releaseSlo
 	p.wg.Go(func() {
 		defer releaseSlot()
 		defer cancel()
-		answer <- ContainPanic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
+		answer <- containPanic(func() error { return l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n) })
 	})
 	var err error
 	select {

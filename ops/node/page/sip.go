@@ -30,7 +30,7 @@ const (
 // telephone calls officers through a SIP exchange. A page is delivered if the call is answered.
 type telephone struct {
 	oneShot
-	exchange SIPExchange
+	exchange sipExchange
 
 	mu       sync.Mutex
 	calls    map[string]*sharedCall // in progress, by number
@@ -80,7 +80,7 @@ type notReachedError struct{ error }
 func (e notReachedError) Unwrap() error { return e.error }
 
 // Rang reports whether a telephone rang, and was not answered.
-func (e notReachedError) Rang() bool { return MissedCall(e.error) }
+func (e notReachedError) Rang() bool { return missedCall(e.error) }
 
 // isNotReached reports whether an attempt failed although its channel works.
 func isNotReached(err error) bool {
@@ -90,7 +90,7 @@ func isNotReached(err error) bool {
 
 func newTelephone(c *config.Page, trust *certificates) (t *telephone, err error) {
 	t = &telephone{calls: map[string]*sharedCall{}, answered: map[string]string{}, refusals: map[string]refusal{},
-		exchange: SIPExchange{Server: c.Server, Transport: c.Transport, User: c.User,
+		exchange: sipExchange{Server: c.Server, Transport: c.Transport, User: c.User,
 			Timeout: c.AttemptTimeout(), Ring: cmp.Or(c.Ring.Duration, config.DefaultRing)}}
 	if t.exchange.From, err = c.NormalizeAddress(cmp.Or(c.From, c.User, "hotline")); err != nil {
 		return nil, fmt.Errorf("from: %w", err)
@@ -128,7 +128,7 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	var wg sync.WaitGroup
 	for i, number := range numbers {
 		wg.Go(func() {
-			errs[i] = ContainPanic(func() error { return t.callIfDue(ctx, n, number) })
+			errs[i] = containPanic(func() error { return t.callIfDue(ctx, n, number) })
 		})
 	}
 	wg.Wait()
@@ -145,17 +145,17 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	}
 	for _, r := range n.recipients {
 		// A refused password blames no address: only this process can show that its own works.
-		if i := slices.Index(numbers, r.address); RefusedCall(errs[i]) && !errors.Is(err, ErrPassword) {
+		if i := slices.Index(numbers, r.address); refusedCall(errs[i]) && !errors.Is(err, errPassword) {
 			errs[i] = n.refusedAddress(r, pausedError{errs[i], func() { t.endPause(r.address) }})
 		}
 	}
 	err = errors.Join(errs...)
 	// The exchange has its own timeout, so ctx expires only after a wait for other pages' calls.
-	isFault := func(e error) bool { return e != nil && e != ctx.Err() && e != errCalledOnce && !MissedCall(e) }
+	isFault := func(e error) bool { return e != nil && e != ctx.Err() && e != errCalledOnce && !missedCall(e) }
 	if err != nil && !slices.ContainsFunc(errs, isFault) {
 		return notReachedError{err}
 	}
-	return unsureIf(slices.ContainsFunc(errs, MayHaveRung), err)
+	return unsureIf(slices.ContainsFunc(errs, mayHaveRung), err)
 }
 
 // callIfDue calls a number, unless it has answered this notice, or the page is not urgent and has
@@ -175,7 +175,7 @@ func (t *telephone) callIfDue(ctx context.Context, n *Notice, number string) err
 		return errCalledOnce
 	}
 	err := t.callOrJoin(ctx, n, number)
-	if !n.isUrgent() && MayHaveRung(err) {
+	if !n.isUrgent() && mayHaveRung(err) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.rung = append(t.rung[max(0, len(t.rung)+1-maxRung):], once)
@@ -234,17 +234,17 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 			return err
 		}
 		// After a panic the call must still be marked as done, or the number would stay busy.
-		return ContainPanic(func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) })
+		return containPanic(func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) })
 	}
 	c.err = t.unlessRefused(n, number, dial)
-	if MissedCall(c.err) && (n.isUrgent() || n.Event == Test) && timing.Sleep(ctx, redialPause) {
+	if missedCall(c.err) && (n.isUrgent() || n.Event == Test) && timing.Sleep(ctx, redialPause) {
 		c.err = t.unlessRefused(n, number, dial)
 	}
 	c.abandoned = c.err != nil && ctx.Err() != nil
 	c.hangUp()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if MayHaveRung(c.err) {
+	if mayHaveRung(c.err) {
 		t.worked = time.Now()
 	}
 	delete(t.calls, number)
@@ -258,8 +258,8 @@ func (t *telephone) unlessRefused(n *Notice, number string, request func() error
 	t.mu.Unlock()
 	for _, r := range earlier {
 		until := r.at.Add(loginPause)
-		loginWorks := errors.Is(r.err, ErrForbidden) && worked.After(r.at)
-		if n.isUrgent() && (loginWorks || errors.Is(r.err, ErrForbiddenForNow)) {
+		loginWorks := errors.Is(r.err, errForbidden) && worked.After(r.at)
+		if n.isUrgent() && (loginWorks || errors.Is(r.err, errForbiddenForNow)) {
 			until = r.at.Add(urgentPause)
 		}
 		if time.Now().Before(until) {
@@ -268,9 +268,9 @@ func (t *telephone) unlessRefused(n *Notice, number string, request func() error
 	}
 	err := request()
 	switch {
-	case errors.Is(err, ErrPassword):
+	case errors.Is(err, errPassword):
 		number = wholeAccount
-	case errors.Is(err, ErrForbidden) || errors.Is(err, ErrForbiddenForNow) || errors.Is(err, ErrCallLogin):
+	case errors.Is(err, errForbidden) || errors.Is(err, errForbiddenForNow) || errors.Is(err, errCallLogin):
 		// Perhaps only this number is barred, so the other officers are still called.
 	default:
 		return err

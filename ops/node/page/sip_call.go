@@ -20,9 +20,9 @@ import (
 // hangUpTimeout limits the wait for the exchange to confirm a CANCEL or a BYE.
 const hangUpTimeout = 2 * time.Second
 
-// SIPExchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the default
+// sipExchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the default
 // domain is the host of Server.
-type SIPExchange struct {
+type sipExchange struct {
 	Server    string // host and port
 	Transport string // udp, tcp or tls
 	TLS       *tls.Config
@@ -37,19 +37,19 @@ type SIPExchange struct {
 	login loginCheck
 }
 
-// Errors of a login. Repeating the request soon may get this machine banned. Only ErrPassword
+// Errors of a login. Repeating the request soon may get this machine banned. Only errPassword
 // holds for every number.
 var (
-	ErrPassword error = refusedError("the exchange refuses the login: correct user and password; " +
+	errPassword error = refusedError("the exchange refuses the login: correct user and password; " +
 		"some exchanges also demand that from equals user")
-	ErrForbidden error = refusedError("the exchange answers 403 Forbidden: " +
+	errForbidden error = refusedError("the exchange answers 403 Forbidden: " +
 		"correct user and password, or let this account call the number")
-	ErrCallLogin error = refusedError("the login is refused for this call: correct user and password, " +
+	errCallLogin error = refusedError("the login is refused for this call: correct user and password, " +
 		"or, if another exchange on the way demands the login, let yours log in there")
 )
 
-// ErrForbiddenForNow is a 403 that may pass, and after which another call risks no ban.
-var ErrForbiddenForNow error = refusedError("the exchange answers 403 Forbidden: " +
+// errForbiddenForNow is a 403 that may pass, and after which another call risks no ban.
+var errForbiddenForNow error = refusedError("the exchange answers 403 Forbidden: " +
 	"let this account call the number, and check its password and its limit of concurrent calls")
 
 const errForeignRealm = refusedError("another exchange on the way to this number demands a login, " +
@@ -60,9 +60,9 @@ type refusedError string
 
 func (e refusedError) Error() string { return string(e) }
 
-// RefusedCall reports whether err means that the exchange runs, but no telephone rang. A successful
+// refusedCall reports whether err means that the exchange runs, but no telephone rang. A successful
 // Probe does not show that this is over.
-func RefusedCall(err error) bool {
+func refusedCall(err error) bool {
 	_, ok := errors.AsType[refusedError](err)
 	return ok
 }
@@ -76,8 +76,8 @@ type missedError struct {
 func (e missedError) Error() string { return e.cause }
 func (e missedError) Timeout() bool { return e.timedOut }
 
-// MissedCall reports whether err means that the exchange works, but the person did not answer.
-func MissedCall(err error) bool {
+// missedCall reports whether err means that the exchange works, but the person did not answer.
+func missedCall(err error) bool {
 	_, ok := errors.AsType[missedError](err)
 	return ok
 }
@@ -87,20 +87,20 @@ type progressedError struct{ error }
 
 func (e progressedError) Unwrap() error { return e.error }
 
-// MayHaveRung reports whether a call with this result may have disturbed the person.
-func MayHaveRung(err error) bool {
+// mayHaveRung reports whether a call with this result may have disturbed the person.
+func mayHaveRung(err error) bool {
 	_, progressed := errors.AsType[progressedError](err)
-	return err == nil || progressed || MissedCall(err)
+	return err == nil || progressed || missedCall(err)
 }
 
 // LongestCall returns the time within which AwaitTurn and Call return.
-func (x *SIPExchange) LongestCall() time.Duration {
+func (x *sipExchange) LongestCall() time.Duration {
 	return x.Timeout + x.Ring + toneLength + 2*hangUpTimeout + 2*maxTurnWait
 }
 
 // Call rings a number, and returns nil if the call was answered. The telephone shows name, which
 // must need no quoting. alarm selects the tone. The end of ctx hangs up.
-func (x *SIPExchange) Call(ctx context.Context, number, name string, alarm bool) error {
+func (x *sipExchange) Call(ctx context.Context, number, name string, alarm bool) error {
 	s, err := x.dial(ctx, name)
 	if err != nil {
 		return err
@@ -120,9 +120,9 @@ func (x *SIPExchange) Call(ctx context.Context, number, name string, alarm bool)
 		err = s.describeFailure(answer.StatusCode)
 	}
 	switch {
-	case errors.Is(err, ErrPassword) && !s.askAccount(ctx).refused:
-		err = ErrCallLogin
-	case errors.Is(err, ErrForbidden):
+	case errors.Is(err, errPassword) && !s.askAccount(ctx).refused:
+		err = errCallLogin
+	case errors.Is(err, errForbidden):
 		err = s.explainForbidden(ctx, invite)
 	}
 	if err != nil && s.progressed {
@@ -143,7 +143,7 @@ func (x *SIPExchange) Call(ctx context.Context, number, name string, alarm bool)
 }
 
 // Probe returns nil if the exchange answers and accepts the login. It rings nobody.
-func (x *SIPExchange) Probe(ctx context.Context) error {
+func (x *sipExchange) Probe(ctx context.Context) error {
 	s, err := x.dial(ctx, "Hotline")
 	if err != nil {
 		return err
@@ -193,7 +193,7 @@ func (s *session) describeFailure(code int) error {
 		if s.rang { // the account was allowed to call, so this comes from the telephone
 			return missed("the call was declined")
 		}
-		return ErrForbidden
+		return errForbidden
 	case sip.StatusMovedPermanently, sip.StatusMovedTemporarily:
 		hint = "the number is diverted, so switch that off, or let the exchange follow diversions itself"
 	case sip.StatusNotFound, sip.StatusAddressIncomplete, sip.StatusGlobalDoesNotExistAnywhere:

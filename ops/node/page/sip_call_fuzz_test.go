@@ -69,7 +69,7 @@ func FuzzExchangeAnswers(f *testing.F) {
 	f.Fuzz(func(t *testing.T, turns string, udp bool) {
 		synctest.Test(t, func(t *testing.T) {
 			// Without a Server, a second login fails before it opens a socket.
-			x := &SIPExchange{Transport: map[bool]string{true: "udp", false: "tcp"}[udp], From: "1@xb.test",
+			x := &sipExchange{Transport: map[bool]string{true: "udp", false: "tcp"}[udp], From: "1@xb.test",
 				User: "1", Password: "correct horse", Timeout: 5 * time.Second, Ring: 30 * time.Second}
 			ours, theirs := net.Pipe()
 			heard := make(chan string)

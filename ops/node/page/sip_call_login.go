@@ -53,7 +53,7 @@ func (s *session) authenticated(ctx context.Context, r *sip.Request,
 			s.realms = append(s.realms, challenge.Realm)
 		}
 		if challenges == maxChallenges || r.GetHeader(headers.credentials) != nil && !challenge.Stale {
-			return nil, ErrPassword
+			return nil, errPassword
 		}
 		credentials, err := digest.Digest(challenge, digest.Options{Method: string(r.Method),
 			URI: r.Recipient.String(), Username: s.exchange.User, Password: s.exchange.Password})
@@ -82,7 +82,7 @@ func (s *session) checkRealm(ctx context.Context, r *sip.Request, realm string) 
 	account := s.askAccount(ctx)
 	switch {
 	case account.refused:
-		return ErrPassword
+		return errPassword
 	case len(account.realms) > 0 && !slices.Contains(account.realms, realm):
 		return errForeignRealm
 	}
@@ -108,7 +108,7 @@ func (s *session) askAccount(ctx context.Context) *account {
 		defer login.close()
 		register := login.newRegister()
 		answer, err := login.authenticated(ctx, register, login.awaitFinal)
-		*s.account = account{realms: login.realms, refused: errors.Is(err, ErrPassword),
+		*s.account = account{realms: login.realms, refused: errors.Is(err, errPassword),
 			accepted: err == nil && answer.IsSuccess() && hasCredentials(register)}
 	}
 	return s.account
@@ -125,7 +125,7 @@ type loginCheck struct {
 // so, and others a barred number or a limit of concurrent calls.
 func (s *session) explainForbidden(ctx context.Context, invite *sip.Request) error {
 	if s.progressed || !hasCredentials(invite) {
-		return ErrForbiddenForNow
+		return errForbiddenForNow
 	}
 	c := &s.exchange.login
 	c.mu.Lock()
@@ -134,14 +134,14 @@ func (s *session) explainForbidden(ctx context.Context, invite *sip.Request) err
 		return c.meaning
 	}
 	account := s.askAccount(ctx)
-	c.meaning, c.until = ErrForbidden, time.Now().Add(time.Hour)
+	c.meaning, c.until = errForbidden, time.Now().Add(time.Hour)
 	if account.refused {
-		return ErrPassword
+		return errPassword
 	} else if account.accepted {
-		c.meaning, c.until = ErrForbiddenForNow, time.Now().Add(time.Minute)
+		c.meaning, c.until = errForbiddenForNow, time.Now().Add(time.Minute)
 	}
 	// A trunk may accept no REGISTER at all, so one call in an hour has the benefit of the doubt.
-	return ErrForbiddenForNow
+	return errForbiddenForNow
 }
 
 // newRegister returns a REGISTER without Contact, which needs the password and changes nothing (RFC

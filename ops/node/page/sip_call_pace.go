@@ -44,7 +44,7 @@ func (t *turns) take(since time.Time, urgent bool) (wait time.Duration) {
 }
 
 // AwaitTurn returns nil when the next Call may begin.
-func (x *SIPExchange) AwaitTurn(ctx context.Context, urgent bool) error {
+func (x *sipExchange) AwaitTurn(ctx context.Context, urgent bool) error {
 	for since := time.Now(); ctx.Err() == nil; {
 		wait := x.turns.take(since, urgent)
 		if wait == 0 {

@@ -14,7 +14,7 @@ import (
 // none waits without limit.
 func TestCallsTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var x SIPExchange
+		var x sipExchange
 		var wg sync.WaitGroup
 		begun := time.Now()
 		start := func(calls int, urgent bool) []time.Duration {

@@ -31,7 +31,7 @@ var errSilent = fmt.Errorf("the exchange does not answer: check server, transpor
 // configured exchange, whatever host it names.
 type session struct {
 	net.Conn
-	exchange *SIPExchange
+	exchange *sipExchange
 	local    netip.AddrPort
 	from     sip.FromHeader
 	id       sip.CallIDHeader
@@ -52,7 +52,7 @@ type session struct {
 }
 
 // newSession returns a session that has no connection yet. The telephone will show name.
-func (x *SIPExchange) newSession(name string) *session {
+func (x *sipExchange) newSession(name string) *session {
 	s := &session{exchange: x, id: sip.CallIDHeader(rand.Text()), deadline: time.Now().Add(x.Timeout),
 		from:  sip.FromHeader{DisplayName: name, Address: x.uri(x.From)},
 		ended: make(chan struct{}), transactions: map[string]*sip.ClientTx{}}
@@ -60,7 +60,7 @@ func (x *SIPExchange) newSession(name string) *session {
 	return s
 }
 
-func (x *SIPExchange) dial(ctx context.Context, name string) (s *session, err error) {
+func (x *sipExchange) dial(ctx context.Context, name string) (s *session, err error) {
 	s = x.newSession(name)
 	d := &net.Dialer{Deadline: s.deadline}
 	if x.Transport == "tls" {
@@ -79,7 +79,7 @@ func (x *SIPExchange) dial(ctx context.Context, name string) (s *session, err er
 
 func (s *session) startReading() {
 	s.wg.Go(func() {
-		s.err = ContainPanic(s.readLoop)
+		s.err = containPanic(s.readLoop)
 		close(s.ended)
 	})
 }
@@ -237,7 +237,7 @@ func (s *session) contact() *sip.ContactHeader {
 	return c
 }
 
-func (x *SIPExchange) uri(number string) sip.Uri {
+func (x *sipExchange) uri(number string) sip.Uri {
 	user, domain, ok := strings.Cut(number, "@")
 	if !ok {
 		domain, _, _ = net.SplitHostPort(x.Server) // the configuration has been validated
@@ -247,7 +247,7 @@ func (x *SIPExchange) uri(number string) sip.Uri {
 
 // withPort adds an unusual port to a request's target at the exchange, which might otherwise take
 // it for another server on its host. From and To may have none (RFC 3261, section 19.1.1).
-func (x *SIPExchange) withPort(target sip.Uri) sip.Uri {
+func (x *sipExchange) withPort(target sip.Uri) sip.Uri {
 	usual := "5060"
 	if x.Transport == "tls" {
 		usual = "5061"

@@ -11,7 +11,7 @@ func (panickingConn) Read([]byte) (int, error) { panic("unreadable") }
 
 // Promise: a panic while reading the exchange's answer ends the call, and not the process.
 func TestPanicWhileReadingEndsTheSession(t *testing.T) {
-	s := &session{Conn: panickingConn{}, exchange: new(SIPExchange), ended: make(chan struct{})}
+	s := &session{Conn: panickingConn{}, exchange: new(sipExchange), ended: make(chan struct{})}
 	s.startReading()
 	<-s.ended
 	if s.err == nil {

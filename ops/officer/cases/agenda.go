@@ -117,7 +117,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 
 // waitingByCase returns the duties to acknowledge.
 func waitingByCase(status *desk.StatusView) map[hotline.CaseID][]desk.DutyView {
-	return DutiesByCase(slices.DeleteFunc(slices.Clone(status.Duties),
+	return dutiesByCase(slices.DeleteFunc(slices.Clone(status.Duties),
 		func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }))
 }
 
@@ -415,8 +415,8 @@ func NeedsOfAgenda(status *desk.StatusView) (n query.Needs) {
 	return n
 }
 
-// DutiesByCase groups duties by their case, skipping those that concern the line itself.
-func DutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
+// dutiesByCase groups duties by their case, skipping those that concern the line itself.
+func dutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
 	owed := map[hotline.CaseID][]desk.DutyView{}
 	for _, d := range duties {
 		if d.Case != nil && history.WhoOwes(d.Class) != history.OnTheLine {

@@ -163,7 +163,7 @@ func (s *businessReader) admissions(ctx context.Context, entries []history.Entry
 		if err != nil {
 			return nil, err
 		}
-		if AwaitsFinding(c, &e, s.Time()) {
+		if awaitsFinding(c, &e, s.Time()) {
 			t := newBusiness(&e, until)
 			s.makeOurTurn(&t, hotline.KindFinding)
 			rows = append(rows, t)
@@ -172,9 +172,9 @@ func (s *businessReader) admissions(ctx context.Context, entries []history.Entry
 	return rows, nil
 }
 
-// AwaitsFinding reports whether e is a recent admission of our party as an adviser that no finding
+// awaitsFinding reports whether e is a recent admission of our party as an adviser that no finding
 // of ours has followed.
-func AwaitsFinding(c *history.Case, e *history.Entry, now hotline.Time) bool {
+func awaitsFinding(c *history.Case, e *history.Entry, now hotline.Time) bool {
 	b, ok := e.Body.(*hotline.Admission)
 	return ok && b.Adviser == c.Self && now < e.Time+listedAfterAdmission &&
 		!slices.ContainsFunc(c.Ours(hotline.KindFinding), func(x *history.Entry) bool { return x.Index > e.Index })

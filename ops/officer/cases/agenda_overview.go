@@ -47,7 +47,7 @@ func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *word
 
 func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
 	since := s.Time()
-	for _, duties := range DutiesByCase(status.Duties) {
+	for _, duties := range dutiesByCase(status.Duties) {
 		for _, d := range duties {
 			since = min(since, d.Opened)
 		}
@@ -57,7 +57,7 @@ func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
 
 // addMarked adds the marked cases that a request finds, and annotates the tasks.
 func (s *Reader) addMarked(ctx context.Context, o *words.Overview, status *desk.StatusView, r desk.InboxRequest) {
-	owed := DutiesByCase(status.Duties)
+	owed := dutiesByCase(status.Duties)
 	var seen []desk.InboxItem
 	err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Time >= r.Since && it.Code == "" && it.Case != nil && slices.Contains(r.Kinds, it.Kind) {

@@ -112,7 +112,7 @@ func (c *Index) indexCaselessStatement(it *desk.InboxItem) {
 // Peers summarizes our exchanges with each other party, in the order of status.Peers. It reads only
 // the in-memory index.
 func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []words.Peer {
-	owed := DutiesByCase(status.Duties)
+	owed := dutiesByCase(status.Duties)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	open := map[hotline.Party]int{}

@@ -151,10 +151,10 @@ func standingIn(list []indicators.Listing) []block {
 	return blocksOf(seq.Map(slices.DeleteFunc(slices.Clone(list), isRetracted), blamedBy)...)
 }
 
-// RetractedElsewhere takes the chosen listings that their owner has retracted. It returns those of their
+// retractedElsewhere takes the chosen listings that their owner has retracted. It returns those of their
 // values that nothing in the list still blames. concerned holds the listings that [Elsewhere.Advice]
 // needs to advise on them, and on nothing else.
-func RetractedElsewhere(list []indicators.Listing, isChosen func(indicators.Listing) bool) (values []string, concerned []indicators.Listing) {
+func retractedElsewhere(list []indicators.Listing, isChosen func(indicators.Listing) bool) (values []string, concerned []indicators.Listing) {
 	isTakenBack := func(l indicators.Listing) bool { return (isRetracted(l) || l.RetractedBy != "") && isChosen(l) }
 	takenBack := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return !isTakenBack(l) })
 	blocks := blocksOf(seq.Map(takenBack, blamedBy)...)

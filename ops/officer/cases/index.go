@@ -339,7 +339,7 @@ type CaseList struct {
 // List returns the newest cases that match a filter, at most limit. duties are the open duties
 // of our group. It reads only the in-memory index.
 func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView, limit int) CaseList {
-	owed := DutiesByCase(duties)
+	owed := dutiesByCase(duties)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var chosen []*CaseFile

@@ -51,7 +51,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	past = file.withPhrases(past)
 	index.learn(past.File)
 	s.OwnSeatFirst(status.Duties)
-	c := &words.Case{CaseSummary: summarize(past.File, s.Viewpoint(), DutiesByCase(status.Duties)[id]),
+	c := &words.Case{CaseSummary: summarize(past.File, s.Viewpoint(), dutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
 	reports, err := s.reportsOf(ctx, past, func(*hotline.Statement) bool { return true })
 	if err != nil {
@@ -291,7 +291,7 @@ func (s *Reader) addNextActions(c *words.Case, past *history.Case, all []*words.
 		}
 	}
 	for _, e := range past.Entries {
-		if AwaitsFinding(past, e, s.Time()) {
+		if awaitsFinding(past, e, s.Time()) {
 			s.suggestNextStatement(c, words.CaseAction{Do: "finding", Form: hotline.KindFinding, About: e.ID, Party: e.From})
 			if c.Movers == nil {
 				c.Movers, c.Move = []hotline.Party{v.Self}, words.CaseAction{Do: "form", Form: hotline.KindFinding}

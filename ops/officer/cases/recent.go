@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// Lately is how long after its last statement a case counts as recent.
-	Lately = hotline.Time(7 * 24 * time.Hour / time.Millisecond)
+	// lately is how long after its last statement a case counts as recent.
+	lately = hotline.Time(7 * 24 * time.Hour / time.Millisecond)
 	// maxRecentCases limits the recent cases that one call fetches. An officer who wants to warn
 	// may wait for them on a thin line.
 	maxRecentCases = 32
@@ -55,7 +55,7 @@ func (s *Reader) EndedAttacks(ctx context.Context, r *Recent, all Lister, open [
 	status *desk.StatusView) (rows []words.Attack, complete bool) {
 	mayBegin := func(e CaseEntry) bool { return slices.Contains(beginningKinds, e.Kind) }
 	v := s.Viewpoint()
-	read, complete := s.readRecent(ctx, r, all, s.Time()-Lately, func(f *CaseFile) bool {
+	read, complete := s.readRecent(ctx, r, all, s.Time()-lately, func(f *CaseFile) bool {
 		// The list of open attacks has a limit, so a case that it lacks need not have ended.
 		return slices.ContainsFunc(f.Entries, mayBegin) && !goesOnIn(open, f.ID) && f.mayHaveEnded(v)
 	})

@@ -297,7 +297,7 @@ type weighedCase struct {
 // weighCases returns some cases in the order by which a report chooses them. It drops one that a
 // card tells, and one that the row of another tells unless it is disputed or late.
 func (s *Reader) weighCases(read []*history.Case, rows []words.Attack, status *desk.StatusView) (list []weighedCase) {
-	v, owed, folded := s.Viewpoint(), DutiesByCase(status.Duties), words.FoldCards(rows)
+	v, owed, folded := s.Viewpoint(), dutiesByCase(status.Duties), words.FoldCards(rows)
 	for _, past := range read {
 		if len(past.Entries) == 0 {
 			continue

@@ -64,7 +64,7 @@ func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, 
 	defer cancel()
 	since := log.Time() - oneDay
 	for _, post := range status.Posts {
-		since = max(min(since, post.Since), log.Time()-Lately)
+		since = max(min(since, post.Since), log.Time()-lately)
 	}
 	reader, isListed := &Reader{Log: log}, true
 	if all == nil {
@@ -147,7 +147,7 @@ func (w *writer) retractions(rows []words.Attack) (parts []WithdrawnPart) {
 func (w *writer) takenBack(a *words.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
 	listings = ListingsWithLists(a.File, listings)
 	for _, label := range []hotline.TLP{hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPRed} {
-		values, concerned := RetractedElsewhere(listings, func(l indicators.Listing) bool {
+		values, concerned := retractedElsewhere(listings, func(l indicators.Listing) bool {
 			return hotline.StrictestTLP(knownOrRed(l.TLP), hotline.TLPAmber) == label
 		})
 		if concerned == nil {

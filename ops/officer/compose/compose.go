@@ -90,7 +90,7 @@ func (m *Message) take(in *form.Input) {
 // statement that the form refers to, or is nil.
 func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) error {
 	if m.Kind == hotline.KindAlert {
-		subject = AlertSource(m.known.Case, m.To, subject)
+		subject = alertSource(m.known.Case, m.To, subject)
 	}
 	in, subject, err := m.takeOutValues(in, subject)
 	if err != nil {

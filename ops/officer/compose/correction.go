@@ -248,7 +248,7 @@ func (s *Composer) restatements(m *Message, r *Restatement) (list []*Message, _ 
 	}
 	short := text
 	if casefile.IsAlert(r.Like.Kind) {
-		short = FirstWords(text, hotline.MaxAlertWords)
+		short = firstWords(text, hotline.MaxAlertWords)
 		x := add(hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: language, Text: short})
 		x.Re, x.Detected, x.Assessed = old.Header.Re, cmp.Or(old.Header.Detected, m.known.Case.Detected), old.Header.Assessed
 		if carried := old.Carried(); carried != nil {

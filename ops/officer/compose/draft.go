@@ -126,12 +126,12 @@ func ListsOf(id hotline.ID, all []history.Draft) (lists []*history.Draft) {
 
 // ListsReleasedWith returns the lists among all that the release of d sends too.
 func ListsReleasedWith(d *history.Draft, all []history.Draft) []*history.Draft {
-	return slices.Concat(ListsOf(d.Statement.ID, all), EarlierLists(d, all))
+	return slices.Concat(ListsOf(d.Statement.ID, all), earlierLists(d, all))
 }
 
-// EarlierLists returns the drafted lists of the earlier rounds that the correction d says again.
+// earlierLists returns the drafted lists of the earlier rounds that the correction d says again.
 // They are dated one millisecond before it, like the statements with their samples.
-func EarlierLists(d *history.Draft, all []history.Draft) (lists []*history.Draft) {
+func earlierLists(d *history.Draft, all []history.Draft) (lists []*history.Draft) {
 	if len(CorrectionParts(d)) == 0 {
 		return nil
 	}

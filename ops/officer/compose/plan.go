@@ -116,9 +116,9 @@ func FilterByTarget(t hotline.Traffic, keep func(target netip.Addr) bool) hotlin
 	return t
 }
 
-// OrderInTurns orders rows so that each key has one before any has a second. A cut at the end of the
+// orderInTurns orders rows so that each key has one before any has a second. A cut at the end of the
 // list then loses as few keys as it can.
-func OrderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []hotline.TrafficRow {
+func orderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []hotline.TrafficRow {
 	var turns [][]hotline.TrafficRow
 	seen := map[string]int{}
 	for _, row := range rows {
@@ -136,19 +136,19 @@ func OrderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string
 // row before any gets a second, and so does each source of a target.
 func SampleRows(rows []hotline.TrafficRow, room int) hotline.Traffic {
 	fit := min(len(rows), room)
-	return hotline.Traffic{Rows: OrderByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
+	return hotline.Traffic{Rows: orderByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
 }
 
-// OrderByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it can.
-func OrderByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
-	rows = OrderInTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
-	return OrderInTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
+// orderByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it can.
+func orderByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
+	rows = orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
+	return orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
 }
 
-// AlertTraffic returns the observations for an alert: those of each addressee's own assessment. An
+// alertTraffic returns the observations for an alert: those of each addressee's own assessment. An
 // assessment for several parties has no targets, so the detection supplies them. It also does so if
 // the officer assigns targets anew.
-func AlertTraffic(c *history.Case, to []hotline.Party, assigns bool) (t hotline.Traffic) {
+func alertTraffic(c *history.Case, to []hotline.Party, assigns bool) (t hotline.Traffic) {
 	for _, p := range to {
 		rows := c.Traffic
 		if own := c.AssessmentFor(p); own != nil {
@@ -165,9 +165,9 @@ func AlertTraffic(c *history.Case, to []hotline.Party, assigns bool) (t hotline.
 	return t
 }
 
-// AlertSource returns the body whose facts an alert inherits. An alert to a victim with an
+// alertSource returns the body whose facts an alert inherits. An alert to a victim with an
 // assessment of its own takes that one, since the newest may describe another victim.
-func AlertSource(c *history.Case, to []hotline.Party, newest hotline.Body) hotline.Body {
+func alertSource(c *history.Case, to []hotline.Party, newest hotline.Body) hotline.Body {
 	perVictim := slices.ContainsFunc(c.Assessments(), func(e *history.Entry) bool {
 		return hotline.TrafficOf(e.Body).HasTargets()
 	})
@@ -177,9 +177,9 @@ func AlertSource(c *history.Case, to []hotline.Party, newest hotline.Body) hotli
 	return newest
 }
 
-// FollowUpTraffic returns the earlier rows of a report with the added ones. Where not all may fit,
+// followUpTraffic returns the earlier rows of a report with the added ones. Where not all may fit,
 // the added ones come first: the reader has the others already.
-func FollowUpTraffic(earlier, added hotline.Traffic) hotline.Traffic {
+func followUpTraffic(earlier, added hotline.Traffic) hotline.Traffic {
 	if len(earlier.Rows)+len(added.Rows) > hotline.MaxTrafficRows/2 {
 		return MergeSamples(added, earlier)
 	}

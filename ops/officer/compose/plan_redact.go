@@ -68,8 +68,8 @@ func Withhold(b hotline.Body, t hotline.Traffic, r history.Restricted) hotline.T
 	return t
 }
 
-// WithholdCodes takes the restricted codes out of the facts of a body, and returns them.
-func WithholdCodes(b hotline.Body, r history.Restricted) (found []history.Found) {
+// withholdCodes takes the restricted codes out of the facts of a body, and returns them.
+func withholdCodes(b hotline.Body, r history.Restricted) (found []history.Found) {
 	facts := reflect.Indirect(reflect.ValueOf(b).Elem().FieldByName("Facts"))
 	if !facts.IsValid() {
 		return nil

@@ -88,8 +88,8 @@ func firstBytes(text string, limit int) string {
 	return strings.ToValidUTF8(text[:limit-len(cutMark)], "") + cutMark
 }
 
-// FirstWords returns a text in at most limit words. If it is cut, the last word says so.
-func FirstWords(text string, limit int) string {
+// firstWords returns a text in at most limit words. If it is cut, the last word says so.
+func firstWords(text string, limit int) string {
 	words := strings.Fields(text)
 	if len(words) <= limit {
 		return text

@@ -32,11 +32,11 @@ func (m *Message) addRemark(name string, args ...string) {
 
 // ObservationCautions returns what the author must know about the message's observations before
 // signing: what was assumed, who gets which targets, and what goes to nobody.
-func (m *Message) ObservationCautions(b *codebook.Book) []string { return Remarks(m, b, true) }
+func (m *Message) ObservationCautions(b *codebook.Book) []string { return remarks(m, b, true) }
 
-// Remarks is ObservationCautions. Unless listed is set, it leaves out which targets a list of
+// remarks is ObservationCautions. Unless listed is set, it leaves out which targets a list of
 // networks gives to a reader.
-func Remarks(m *Message, b *codebook.Book, listed bool) (list []string) {
+func remarks(m *Message, b *codebook.Book, listed bool) (list []string) {
 	for _, r := range m.allRemarks() {
 		if listed || r.name != "rows-listed" {
 			list = append(list, b.Say(r.name, r.args...))

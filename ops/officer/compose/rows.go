@@ -113,7 +113,7 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 	case m.Kind == hotline.KindDetection && len(hotline.TrafficOf(m.asked).Rows) > len(c.Traffic.Rows):
 		return hotline.TrafficOf(m.asked), given
 	case form.IsFollowUp(m.Kind) && len(entered.Rows) > 0 && !in.WholeBody:
-		return FollowUpTraffic(history.TrafficOf(inherited), entered), given
+		return followUpTraffic(history.TrafficOf(inherited), entered), given
 	case given, m.Kind == hotline.KindDetection:
 	case m.Kind == hotline.KindInquiry && m.Hit != nil:
 		return c.Traffic, m.Hit.Direction == hotline.HitInbound
@@ -123,7 +123,7 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
 		return ObservedRows(c), false
 	case m.Kind == hotline.KindAlert:
-		return ValuesTakenBack(c).TakeBackFromTraffic(AlertTraffic(c, m.To, in.Targets != nil)), false
+		return ValuesTakenBack(c).TakeBackFromTraffic(alertTraffic(c, m.To, in.Targets != nil)), false
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
 		return history.TrafficOf(inherited), false
 	}
@@ -254,7 +254,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	if len(t.Rows) > hotline.MaxTrafficRows/2 {
 		// The limit can be reached early, because before suite 3 observations count against the
 		// limit on indicators.
-		t.Rows = OrderInTurns(OrderByEnds(t.Rows), partyOf)
+		t.Rows = orderInTurns(orderByEnds(t.Rows), partyOf)
 	}
 	values.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {

@@ -28,7 +28,7 @@ func (s *Composer) Withhold(m *Message) error {
 	for _, part := range append([]*Message{m}, m.splitByVictimParty()...) {
 		readers := history.SortedParties(slices.Concat(part.To, part.Notify))
 		r := m.known.Restricted(readers).Except(m.own.Add(m.known.Case.Assessed(readers)))
-		found := slices.Concat(r.In(part.Body), WithholdCodes(part.Body, r))
+		found := slices.Concat(r.In(part.Body), withholdCodes(part.Body, r))
 		if len(found) == 0 {
 			continue
 		}

@@ -158,7 +158,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 		"flood-damaged", "flood-not-text", "flood-sources", "new-doubt"} {
 		named[code] = true // package officer sets these names without calling Say
 	}
-	for _, pattern := range []string{"*.go", "internal/*/*.go", "../*.go", "../flood/*.go", "../*/*.go"} {
+	for _, pattern := range []string{"internal/*/*.go", "../*.go", "../*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)

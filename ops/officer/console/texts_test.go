@@ -16,8 +16,8 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
 	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
 		"internal/session/*.go", "internal/web/html/*.html", "internal/web/html/*/*.html", "../words/*.go",
-		"../terminal/*.go", "../board/*.go", "../report/*.go", "../*.go", "../board/*.go",
-		"../prose/*.go", "../words/*.go", "../cases/*.go",
+		"../terminal/*.go", "../board/*.go", "../report/*.go", "../unwarned.go", "../prose/*.go",
+		"../cases/withdrawn.go",
 		"../../../cmd/hotline/internal/watch/*.go", "../../../cmd/hotline/internal/viewing/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {

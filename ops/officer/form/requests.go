@@ -24,7 +24,7 @@ const OutcomePrefix = "outcome-"
 
 var (
 	RequestWords = hotline.FactCodes["request"]
-	ResultWords  = hotline.FactCodes["result"]
+	resultWords  = hotline.FactCodes["result"]
 	GroundWords  = hotline.FactCodes["ground"]
 	TrafficWords = hotline.FactCodes["confirmation"]
 )
@@ -51,7 +51,7 @@ func requestFields(k hotline.Kind) []Field {
 				Help: "with --onward: send only the observations that you give, instead of adding them"}}
 	case hotline.KindReply:
 		list := []Field{{Name: schema.Outcome, Many: true, Commas: true,
-			Help: "REQUEST=RESULT, once for each request; results: " + strings.Join(ResultWords, ", ") + "; or " + Working}}
+			Help: "REQUEST=RESULT, once for each request; results: " + strings.Join(resultWords, ", ") + "; or " + Working}}
 		for _, word := range RequestWords {
 			list = append(list, Field{Name: OutcomePrefix + word, Help: "result of the request " + word})
 		}
@@ -129,7 +129,7 @@ func ParseResults(a Answers) (map[hotline.Request]hotline.Result, error) {
 		}
 		var n uint8
 		if !strings.EqualFold(strings.TrimSpace(result), Working) {
-			n, err = codeForAbbreviatedWord(field, result, ResultWords)
+			n, err = codeForAbbreviatedWord(field, result, resultWords)
 		}
 		if old, twice := results[hotline.Request(r)]; err == nil && twice && old != hotline.Result(n) {
 			return fault.SayWrong(field, "outcome-twice", "request", RequestWords[r-1])

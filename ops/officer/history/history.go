@@ -147,8 +147,8 @@ func SortedParties(list []hotline.Party) []hotline.Party {
 	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
 
-// Describe returns what a list says about a statement.
-func Describe(it *desk.InboxItem) casefile.Statement {
+// describe returns what a list says about a statement.
+func describe(it *desk.InboxItem) casefile.Statement {
 	return casefile.Statement{ID: it.ID, Re: *cmp.Or(it.Re, new(hotline.ID)), Kind: it.Kind, From: it.From, To: it.To,
 		Index: it.Index, Time: it.Time, Status: it.Status, Precedence: it.Precedence, Verdict: it.Verdict,
 		Issued: it.Issued, Disposition: it.Disposition, Confirms: it.Confirms, Requests: it.Requests,
@@ -157,7 +157,7 @@ func Describe(it *desk.InboxItem) casefile.Statement {
 
 func (e *Entry) describe() casefile.Statement {
 	if e.Statement == nil {
-		return Describe(&e.InboxItem)
+		return describe(&e.InboxItem)
 	}
 	x := casefile.Of(e.Statement, e.Time, e.Body)
 	if b, ok := e.Body.(*CarriedBody); ok {
@@ -175,7 +175,7 @@ func FilesOf(items ...desk.InboxItem) Files {
 	lists := map[hotline.CaseID][]casefile.Statement{}
 	for _, it := range slices.Backward(items) {
 		if it.Case != nil && it.Code == "" {
-			lists[*it.Case] = append(lists[*it.Case], Describe(&it))
+			lists[*it.Case] = append(lists[*it.Case], describe(&it))
 		}
 	}
 	files := Files{}

@@ -216,7 +216,7 @@ func (s *Profile) Offline() bool { return !s.Directory().KeepsLog() }
 
 // Verify checks the signatures of a statement, and of the assessment inside an automatic alert.
 func (s *Profile) Verify(st *hotline.Statement) error {
-	return VerifyStatement(s.Documents, st)
+	return verifyStatement(s.Documents, st)
 }
 
 // Author returns the name of a key's owner.

@@ -34,12 +34,12 @@ func KeyFinder(docs *ceremony.Documents, from hotline.Party) func(keys.ID) (keys
 	}
 }
 
-// VerifyStatement checks the signatures of a statement, and of the assessment that an automatic alert
+// verifyStatement checks the signatures of a statement, and of the assessment that an automatic alert
 // carries, with the keys of the documents.
-func VerifyStatement(docs *ceremony.Documents, st *hotline.Statement) error {
+func verifyStatement(docs *ceremony.Documents, st *hotline.Statement) error {
 	err := st.Verify(KeyFinder(docs, st.Header.From))
 	if in := st.Carried(); err == nil && in != nil {
-		return VerifyStatement(docs, in)
+		return verifyStatement(docs, in)
 	}
 	return err
 }
@@ -85,7 +85,7 @@ const Verified = "verified"
 // VerificationText returns the constant text [Verified] if a statement's signatures are valid, and
 // otherwise the error message.
 func VerificationText(docs *ceremony.Documents, st *hotline.Statement) string {
-	if err := VerifyStatement(docs, st); err != nil {
+	if err := verifyStatement(docs, st); err != nil {
 		return err.Error()
 	}
 	return Verified

@@ -36,7 +36,7 @@ func (s *Connection) FetchCase(ctx context.Context, id hotline.CaseID, self hotl
 
 // ExpectCase asks for the list of a case together with its newest statements.
 func (s *Connection) ExpectCase(ctx context.Context, id hotline.CaseID) {
-	s.Client.Expect(ctx, WholeCaseRequest(id))
+	s.Client.Expect(ctx, wholeCaseRequest(id))
 }
 
 // ListCase returns the statements of a case, rejected ones too, the newest first.

@@ -22,7 +22,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 	c, rules := known.Case, h.Kind.Rules()
 	urgent := (h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate) && rules.Delivered && !s.Offline()
 	hasVictims := (h.Kind == hotline.KindAlert || len(h.Notify) > 0) && c.Traffic.HasTargets()
-	n := NeedsToFindRepetition(h)
+	n := needsToFindRepetition(h)
 	n.Status, n.Drafts, n.Networks = urgent, n.Drafts || hasVictims, hasVictims && known.Owners == nil
 	s.Expect(ctx, n)
 
@@ -53,7 +53,7 @@ func (s *Gatherer) Circumstances(ctx context.Context, known *history.Known, h *h
 
 // EarlierReports returns those circumstances that show whether an event was reported before.
 func (s *Gatherer) EarlierReports(ctx context.Context, h *hotline.Header) (x history.Circumstances) {
-	n := NeedsToFindRepetition(h)
+	n := needsToFindRepetition(h)
 	if n.Recent == nil {
 		return x
 	}
@@ -63,7 +63,7 @@ func (s *Gatherer) EarlierReports(ctx context.Context, h *hotline.Header) (x his
 	defer cancel()
 	s.Expect(ctx, n)
 	x.Drafts, _ = s.Drafts(ctx)
-	x.Reported, _ = OpenNewest(ctx, s.Log, OursRequest(h.Kind, s.Time()-RepeatSpan))
+	x.Reported, _ = OpenNewest(ctx, s.Log, oursRequest(h.Kind, s.Time()-repeatSpan))
 	return x
 }
 

@@ -459,7 +459,7 @@ func (f *Filter) matches(it *desk.InboxItem) bool {
 // newest first.
 func (s *Connection) List(ctx context.Context, f *Filter, limit, before uint64) (*desk.InboxView, error) {
 	v := &desk.InboxView{}
-	r := *ListRequest(limit)
+	r := *listRequest(limit)
 	r.Before, r.Kinds, r.Since = before, f.Kinds, f.Since
 	r.NoLineTests = f.Kinds == nil && !f.LineTests
 	err := s.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {

@@ -65,7 +65,7 @@ func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
 
 // recentDetections ignores errors, so that they never block a warning.
 func (s *Gatherer) recentDetections(ctx context.Context) []*history.Entry {
-	list, _ := OpenNewest(ctx, s.Log, OursRequest(hotline.KindDetection, s.Time()-RepeatSpan))
+	list, _ := OpenNewest(ctx, s.Log, oursRequest(hotline.KindDetection, s.Time()-repeatSpan))
 	return list
 }
 
@@ -79,7 +79,7 @@ func (s *Log) AdoptedHits(ctx context.Context, hits []hotline.Hit) map[string]ho
 	}
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
-	detections, err := OpenNewest(ctx, s, OursRequest(hotline.KindDetection, s.Time()-RecentSpan))
+	detections, err := OpenNewest(ctx, s, oursRequest(hotline.KindDetection, s.Time()-RecentSpan))
 	s.Warn(err)
 	for _, e := range detections {
 		d, ok := e.Body.(*hotline.Detection)
@@ -102,7 +102,7 @@ func (s *Gatherer) fallbackHitHasPrefix(hitKeyPrefix string) bool {
 // names a statement of the case.
 func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID string,
 	answers form.Answers) (detection hotline.ID, isCaseStatement bool, err error) {
-	since, key, status := s.Time()-RepeatSpan, hitOrStatementID, hotline.Actual
+	since, key, status := s.Time()-repeatSpan, hitOrStatementID, hotline.Actual
 	_, noHit := s.Hit(ctx, form.StripPartyPrefix(hitOrStatementID))
 	if !fault.IsNotFound(noHit) {
 		return detection, false, noHit // a hit leaves triage when it is adopted
@@ -115,7 +115,7 @@ func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID strin
 	case s.Adoptable(st):
 		key = history.InquiryHitKey(st.ID)
 		if !st.Header.TLP.MayPassOn() { // a signed inquiry always has a label
-			s.Conn.Client.Expect(ctx, OursRequest(hotline.KindDetection, s.Time()-RecentSpan)) // for SurveyOwners
+			s.Conn.Client.Expect(ctx, oursRequest(hotline.KindDetection, s.Time()-RecentSpan)) // for SurveyOwners
 		}
 		since, status, noHit = v.Item.Time, st.Header.Status, nil
 	case st.InCase() != nil && st.InCase().Party == s.Party():

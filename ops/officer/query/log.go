@@ -229,7 +229,7 @@ const AdvisoryTimeout = 3 * time.Second
 // Expect asks the group for all that n names, without waiting for the answers. It does nothing
 // unless ctx belongs to a [desk.Act].
 func (s *Log) Expect(ctx context.Context, n Needs) {
-	requests := RequestsFor(n, s.Time())
+	requests := requestsFor(n, s.Time())
 	if n.Notices {
 		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())})
 	}

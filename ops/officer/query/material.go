@@ -418,7 +418,7 @@ func (s *Gatherer) ForWord(ctx context.Context, id string) (from history.Materia
 // CaseAskingToStop returns the case in which we already ask a party to stop one of some sources, and
 // that attack goes on. It returns nil if there is none, or the log cannot be read.
 func (s *Gatherer) CaseAskingToStop(ctx context.Context, p hotline.Party, status hotline.Status, sources []string) *hotline.CaseID {
-	ours, _ := OpenNewest(ctx, s.Log, OursRequest(hotline.KindInquiry, s.Time()-RecentSpan))
+	ours, _ := OpenNewest(ctx, s.Log, oursRequest(hotline.KindInquiry, s.Time()-RecentSpan))
 	var cases []hotline.CaseID
 	for _, e := range ours {
 		if e.Status == status && e.Case != nil && slices.Contains(e.To, p) {

@@ -50,11 +50,11 @@ type Needs struct {
 func NeedsToSign(h *hotline.Header, body hotline.Body) Needs {
 	addresses, networks := history.Mentions(body)
 	n := Needs{Status: true, Drafts: len(h.Authors) > 1, Networks: len(addresses)+len(networks) > 0}
-	if slices.Contains(ReportKinds, h.Kind) {
+	if slices.Contains(reportKinds, h.Kind) {
 		n.Drafts, n.Recent = true, []hotline.Kind{h.Kind}
 	}
 	n.Networks = n.Networks || h.Kind == hotline.KindAlert
-	n.Notices = slices.Contains(AccusingKinds, h.Kind)
+	n.Notices = slices.Contains(accusingKinds, h.Kind)
 	n.Drafts = n.Drafts || casefile.IsReport(h.Kind)
 	n.Strict = h.Kind == hotline.KindHandover || body != nil && len(history.Values(body)) > 0
 	if h.Re != nil {
@@ -66,9 +66,9 @@ func NeedsToSign(h *hotline.Header, body hotline.Body) Needs {
 	return n
 }
 
-// NeedsToFindRepetition returns what shows whether the event of a statement was reported before.
-func NeedsToFindRepetition(h *hotline.Header) Needs {
-	if h.Status != hotline.Actual || !slices.Contains(ReportKinds, h.Kind) {
+// needsToFindRepetition returns what shows whether the event of a statement was reported before.
+func needsToFindRepetition(h *hotline.Header) Needs {
+	if h.Status != hotline.Actual || !slices.Contains(reportKinds, h.Kind) {
 		return Needs{}
 	}
 	return Needs{Drafts: true, Recent: []hotline.Kind{h.Kind}}
@@ -81,7 +81,7 @@ func NeedsOfCase(id hotline.CaseID, asked hotline.Time) Needs {
 		lists: []*desk.Request{{Inbox: IndexRequest(NewStatementsPage, 0)}, {Notes: &desk.NotesRequest{Case: &id}}}}
 	if asked != 0 {
 		n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(asked)},
-			OursRequest(hotline.KindDetection, asked))
+			oursRequest(hotline.KindDetection, asked))
 	}
 	return n
 }
@@ -91,9 +91,9 @@ func IndexRequest(limit, before uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: limit, Before: before, NoLineTests: true, Answers: true, Phrases: true}
 }
 
-// ListRequest returns the first request for a list of the newest statements, without line tests. It asks
+// listRequest returns the first request for a list of the newest statements, without line tests. It asks
 // for one more than the list holds, to learn whether older ones exist.
-func ListRequest(length uint64) *desk.InboxRequest {
+func listRequest(length uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: min(length+1, hotline.MaxDeskInbox), NoLineTests: true}
 }
 
@@ -105,13 +105,13 @@ func NeedsOfCorrectedCase(id hotline.CaseID, opened hotline.Time) Needs {
 	return n
 }
 
-// WholeCaseRequest returns the request for the list of a case together with its newest statements.
-func WholeCaseRequest(id hotline.CaseID) *desk.Request {
+// wholeCaseRequest returns the request for the list of a case together with its newest statements.
+func wholeCaseRequest(id hotline.CaseID) *desk.Request {
 	return GatherRequest(*desk.InboxOfCase(id), 0, ConversationPage)
 }
 
-// RequestsFor returns the requests for all that n names.
-func RequestsFor(n Needs, now hotline.Time) (list []*desk.Request) {
+// requestsFor returns the requests for all that n names.
+func requestsFor(n Needs, now hotline.Time) (list []*desk.Request) {
 	add := func(wanted bool, r *desk.Request) {
 		if wanted {
 			list = append(list, r)
@@ -124,12 +124,12 @@ func RequestsFor(n Needs, now hotline.Time) (list []*desk.Request) {
 	add(n.Drafts, &desk.Request{Drafts: &desk.DraftsRequest{}})
 	add(n.Hits, &desk.Request{Triage: &desk.TriageRequest{}})
 	if n.Inbox > 0 {
-		page := &desk.GatherRequest{Inbox: ListRequest(n.Inbox), Most: n.Inbox}
+		page := &desk.GatherRequest{Inbox: listRequest(n.Inbox), Most: n.Inbox}
 		retractions := desk.InboxRequest{Kinds: casefile.KindsFor(), Since: max(0, now-RecentSpan)}
 		list = append(list, &desk.Request{Gather: page}, GatherRequest(retractions, 0, n.Inbox))
 	}
 	if n.inCase != nil {
-		add(true, WholeCaseRequest(*n.inCase))
+		add(true, wholeCaseRequest(*n.inCase))
 	}
 	for _, id := range n.Cases {
 		add(form.CheckID(id) == nil,
@@ -143,25 +143,25 @@ func RequestsFor(n Needs, now hotline.Time) (list []*desk.Request) {
 	}
 	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
 	for _, k := range n.Recent {
-		add(true, OursRequest(k, now-RepeatSpan))
+		add(true, oursRequest(k, now-repeatSpan))
 	}
 	add(n.Origins, &desk.Request{Inbox: OnwardInquiriesSince(max(0, now-RecentSpan))})
-	add(n.Strict, StrictRequest(now))
+	add(n.Strict, strictRequest(now))
 	add(n.Networks, GatherRequest(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
 	return append(list, n.lists...)
 }
 
-// OursRequest returns the request for our newest statements of a kind.
-func OursRequest(k hotline.Kind, since hotline.Time) *desk.Request {
+// oursRequest returns the request for our newest statements of a kind.
+func oursRequest(k hotline.Kind, since hotline.Time) *desk.Request {
 	return GatherRequest(ofKind(k, max(0, since)), desk.OnlyOurs, MostReports)
 }
 
-// OurListsRequest returns the request for our newest lists of contacts or of networks.
-func OurListsRequest(k hotline.Kind) *desk.Request { return OursRequest(k, 0) }
+// ourListsRequest returns the request for our newest lists of contacts or of networks.
+func ourListsRequest(k hotline.Kind) *desk.Request { return oursRequest(k, 0) }
 
-// StrictRequest returns the request for the recent statements under RED and AMBER+STRICT that can hold an
+// strictRequest returns the request for the recent statements under RED and AMBER+STRICT that can hold an
 // officer's words.
-func StrictRequest(now hotline.Time) *desk.Request {
+func strictRequest(now hotline.Time) *desk.Request {
 	r := desk.InboxRequest{Since: max(0, now-RecentSpan), Strict: true}
 	for _, rules := range hotline.Kinds() {
 		isList := slices.Contains([]hotline.Kind{hotline.KindContacts, hotline.KindNetworks, hotline.KindPicture}, rules.Kind)
@@ -172,8 +172,8 @@ func StrictRequest(now hotline.Time) *desk.Request {
 	return GatherRequest(r, 0, 0)
 }
 
-// QuotableRequest returns the request for the newest statements about attacks and requests.
-func QuotableRequest(now hotline.Time) *desk.Request {
+// quotableRequest returns the request for the newest statements about attacks and requests.
+func quotableRequest(now hotline.Time) *desk.Request {
 	kinds := slices.Concat(history.DecidingKinds, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
 		hotline.KindAssistanceRequest})
 	return GatherRequest(desk.InboxRequest{Kinds: kinds, Since: max(0, now-RecentSpan)}, 0, MostReports)
@@ -200,16 +200,16 @@ const NewStatementsPage = 8
 
 // Limits of the search for a duplicate report.
 const (
-	RepeatSpan  = SubmitWindow // how far back it looks
+	repeatSpan  = SubmitWindow // how far back it looks
 	MostReports = 64           // how many statements it opens, newest first
 )
 
-// ReportKinds lists the kinds that report an event, where a duplicate would look like a second event.
-var ReportKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
+// reportKinds lists the kinds that report an event, where a duplicate would look like a second event.
+var reportKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
 
-// AccusingKinds lists the kinds that call some traffic an attack. Their review compares it with the
+// accusingKinds lists the kinds that call some traffic an attack. Their review compares it with the
 // advance notices.
-var AccusingKinds = []hotline.Kind{hotline.KindAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}
+var accusingKinds = []hotline.Kind{hotline.KindAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}
 
 // SubmitWindow is how long after signing the ledger still takes a statement.
 const SubmitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)

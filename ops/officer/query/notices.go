@@ -20,7 +20,7 @@ func WithWholeList(ctx context.Context, rows []hotline.TrafficRow) context.Conte
 
 // AnnouncedIn is [Announced] for the traffic that a new statement calls an attack.
 func AnnouncedIn(ctx context.Context, s *Log, h *hotline.Header, body hotline.Body, owners *history.Owners) history.Announced {
-	if body == nil || !slices.Contains(AccusingKinds, h.Kind) {
+	if body == nil || !slices.Contains(accusingKinds, h.Kind) {
 		return history.Announced{}
 	}
 	sample := history.TrafficOf(body)

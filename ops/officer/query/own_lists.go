@@ -18,7 +18,7 @@ const mostOwnLists = 8
 func (s *Log) OurLists(ctx context.Context, k hotline.Kind) (lists []history.SentList, err error) {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	request := OurListsRequest(k)
+	request := ourListsRequest(k)
 	s.Conn.Client.Expect(ctx, request)
 
 	isWhole := true

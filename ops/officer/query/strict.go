@@ -32,7 +32,7 @@ func (s *Log) ReadStrict(ctx context.Context) StrictStatements {
 func (s *Log) readStrict(ctx context.Context) StrictStatements {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
-	r := StrictRequest(s.Time())
+	r := strictRequest(s.Time())
 	entries, isCut, err := s.openNewestOfEachParty(ctx, r)
 	if err != nil && fault.Explain(err).Code == string(hotline.CodeVersion) {
 		r.Gather.Inbox.Strict = false // a node of 0.13 cannot choose by the label

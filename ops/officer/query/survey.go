@@ -115,8 +115,8 @@ func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
 	defer act.End()
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
-	seen := OursRequest(hotline.KindDetection, s.Time()-RecentSpan)
-	newest := QuotableRequest(s.Time())
+	seen := oursRequest(hotline.KindDetection, s.Time()-RecentSpan)
+	newest := quotableRequest(s.Time())
 	s.Conn.Client.Expect(ctx, seen, newest)
 	s.Expect(ctx, Needs{Hits: s.MayTriage()})
 	var err error
@@ -145,7 +145,7 @@ func (s *Gatherer) SurveyEarlier(ctx context.Context, known *history.Known, k ho
 	defer cancel()
 
 	inOrder := slices.SortedFunc(slices.Values(strict), func(a, b *history.Entry) int { return cmp.Compare(a.Index, b.Index) })
-	r := QuotableRequest(inOrder[0].Time)
+	r := quotableRequest(inOrder[0].Time)
 	r.Gather.Inbox.Before = inOrder[len(inOrder)-1].Index
 	entries, _, _ := s.openNewestOfEachParty(ctx, r)
 

@@ -1,7 +1,7 @@
 // Package unlock holds an officer's unlocked key in a background process for a limited time (a
 // sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
 // it. Requests and replies are lines of JSON on a socket that only the officer can reach. On
-// Windows a named pipe takes its place. A key that no agent holds is locked by way of [HeldKey].
+// Windows a named pipe takes its place. A key that no agent holds is locked by way of [heldKey].
 package unlock
 
 import (
@@ -63,9 +63,9 @@ type agent struct {
 	over  context.Context // cancelled when the officer's session with the agent ends
 }
 
-// ServeKey signs with key until the unlock period ends. After that it signs only TLS handshakes,
+// serveKey signs with key until the unlock period ends. After that it signs only TLS handshakes,
 // for commands that are still connected, so that a running watch can reconnect and keep ringing.
-func ServeKey(ctx context.Context, home string, key keys.Signer, unlockPeriod time.Duration, ready func()) error {
+func serveKey(ctx context.Context, home string, key keys.Signer, unlockPeriod time.Duration, ready func()) error {
 	path, err := prepareSocketPath(home)
 	if err != nil {
 		return err
@@ -183,24 +183,24 @@ func isCertificateVerifyPayload(toSign []byte) bool {
 	return bytes.HasPrefix(toSign, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
 
-// AgentKey is a key in an agent. It implements keys.Signer.
-type AgentKey struct {
+// agentKey is a key in an agent. It implements keys.Signer.
+type agentKey struct {
 	public keys.Public
 	mu     sync.Mutex // serializes the requests
 	conn   net.Conn
 	lines  *bufio.Scanner
 	// Local is the key that the officer has unlocked again in this process. If set, it signs
 	// instead of the agent.
-	Local atomic.Pointer[HeldKey]
+	Local atomic.Pointer[heldKey]
 }
 
-// DialSigner connects to the agent of a home directory.
-func DialSigner(home string) (*AgentKey, error) {
+// dialSigner connects to the agent of a home directory.
+func dialSigner(home string) (*agentKey, error) {
 	conn, err := dial(filepath.Join(home, agentDir, agentName))
 	if err != nil {
 		return nil, err
 	}
-	k := &AgentKey{conn: conn, lines: bufio.NewScanner(conn)}
+	k := &agentKey{conn: conn, lines: bufio.NewScanner(conn)}
 	k.lines.Buffer(nil, maxLineBytes)
 	reply, err := k.callAgent(agentRequest{})
 	if err == nil {
@@ -213,7 +213,7 @@ func DialSigner(home string) (*AgentKey, error) {
 	return k, nil
 }
 
-func (k *AgentKey) callAgent(r agentRequest) (*agentReply, error) {
+func (k *agentKey) callAgent(r agentRequest) (*agentReply, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var reply agentReply
@@ -231,10 +231,10 @@ func (k *AgentKey) callAgent(r agentRequest) (*agentReply, error) {
 	return &reply, nil
 }
 
-func (k *AgentKey) Public() keys.Public { return k.public }
+func (k *agentKey) Public() keys.Public { return k.public }
 
 // Sign returns the agent's signature, or that of the key that this process has opened again.
-func (k *AgentKey) Sign(msg []byte) ([]byte, error) {
+func (k *agentKey) Sign(msg []byte) ([]byte, error) {
 	if local := k.Local.Load(); local != nil {
 		return local.Sign(msg)
 	}
@@ -249,7 +249,7 @@ func (k *AgentKey) Sign(msg []byte) ([]byte, error) {
 }
 
 // IsLocked reports whether the next statement needs the passphrase.
-func (k *AgentKey) IsLocked() bool {
+func (k *agentKey) IsLocked() bool {
 	if local := k.Local.Load(); local != nil {
 		return local.IsLocked()
 	}
@@ -258,7 +258,7 @@ func (k *AgentKey) IsLocked() bool {
 }
 
 // Close ends the connection. The agent continues.
-func (k *AgentKey) Close() error { return k.conn.Close() }
+func (k *agentKey) Close() error { return k.conn.Close() }
 
 // StopSigning locks the key of a home directory, in its agent and in each running command or desk.
 // It reports whether an agent held the key. After an error, the key may still be unlocked.
@@ -280,7 +280,7 @@ func mayHaveUnlockedKey(homeDir string) bool {
 }
 
 func lockAgent(home string) (wasUnlocked bool, _ error) {
-	k, err := DialSigner(home)
+	k, err := dialSigner(home)
 	if err == nil {
 		defer k.Close()
 		if _, err = k.callAgent(agentRequest{Lock: true}); err == nil {

@@ -8,12 +8,12 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// HeldKey is a key that a command holds in its own process, such as one in a token. It locks as a key
+// heldKey is a key that a command holds in its own process, such as one in a token. It locks as a key
 // in an agent does, by way of a [LockMark].
-type HeldKey struct {
+type heldKey struct {
 	key     keys.Signer
 	mark    *LockMark
-	period  time.Duration // of each sitting; 0 if only a lock or [HeldKey.Limit] ends it
+	period  time.Duration // of each sitting; 0 if only a lock or [heldKey.Limit] ends it
 	sitting atomic.Pointer[sitting]
 }
 
@@ -23,21 +23,21 @@ type sitting struct {
 	until time.Time // zero if no time ends it
 }
 
-// Hold returns key, unlocked until the next lock. A period other than 0 also limits that time. An
+// hold returns key, unlocked until the next lock. A period other than 0 also limits that time. An
 // error means that no lock reaches the key, which is returned all the same.
-func Hold(home string, key keys.Signer, period time.Duration) (*HeldKey, error) {
-	h := &HeldKey{key: key, mark: NewLockMark(home), period: period}
+func hold(home string, key keys.Signer, period time.Duration) (*heldKey, error) {
+	h := &heldKey{key: key, mark: NewLockMark(home), period: period}
 	h.beginSitting()
 	return h, h.mark.Renew()
 }
 
 // Unlock begins a new sitting. The caller has checked the passphrase or PIN.
-func (h *HeldKey) Unlock() {
+func (h *heldKey) Unlock() {
 	h.beginSitting()
 	_ = h.mark.Renew() // an officer must be able to sign, and a lock reports this fault itself
 }
 
-func (h *HeldKey) beginSitting() {
+func (h *heldKey) beginSitting() {
 	s := &sitting{since: wallClock()}
 	if h.period > 0 {
 		s.until = s.since.Add(h.period)
@@ -46,7 +46,7 @@ func (h *HeldKey) beginSitting() {
 }
 
 // Limit ends the current sitting a period after it began. A period of 0 ends it now.
-func (h *HeldKey) Limit(period time.Duration) {
+func (h *heldKey) Limit(period time.Duration) {
 	s := *h.sitting.Load()
 	if s.until = s.since.Add(period); period == 0 {
 		s.until = time.Unix(0, 0) // even if the clock is set back
@@ -55,16 +55,16 @@ func (h *HeldKey) Limit(period time.Duration) {
 }
 
 // IsLocked reports whether the next statement needs the passphrase or PIN.
-func (h *HeldKey) IsLocked() bool {
+func (h *heldKey) IsLocked() bool {
 	until := h.sitting.Load().until
 	expired := !until.IsZero() && wallClock().After(until)
 	return expired || h.mark.IsRemoved()
 }
 
-func (h *HeldKey) Public() keys.Public { return h.key.Public() }
+func (h *heldKey) Public() keys.Public { return h.key.Public() }
 
 // Sign signs msg. A locked key signs only TLS handshakes, so that a watch keeps ringing.
-func (h *HeldKey) Sign(msg []byte) ([]byte, error) {
+func (h *heldKey) Sign(msg []byte) ([]byte, error) {
 	if !isCertificateVerifyPayload(msg) && h.IsLocked() {
 		return nil, locked("the sitting is over")
 	}
@@ -72,7 +72,7 @@ func (h *HeldKey) Sign(msg []byte) ([]byte, error) {
 }
 
 // Close lets go of a key in a token.
-func (h *HeldKey) Close() error {
+func (h *heldKey) Close() error {
 	if inToken, ok := h.key.(io.Closer); ok {
 		return inToken.Close()
 	}

@@ -21,21 +21,21 @@ func TestHeldKeyLocks(t *testing.T) {
 	}
 	statement := []byte("\x84statement")
 	handshake := []byte(strings.Repeat(" ", 64) + "TLS 1.3, client CertificateVerify\x00hash")
-	for name, lock := range map[string]func(home string, h *HeldKey) error{
-		"hotline lock": func(home string, _ *HeldKey) error {
+	for name, lock := range map[string]func(home string, h *heldKey) error{
+		"hotline lock": func(home string, _ *heldKey) error {
 			_, err := StopSigning(home)
 			return err
 		},
-		"the end of the sitting": func(_ string, h *HeldKey) error {
+		"the end of the sitting": func(_ string, h *heldKey) error {
 			s := h.sitting.Load()
 			s.until = s.until.Add(-2 * time.Hour)
 			return nil
 		},
-		"a watch without a sitting": func(_ string, h *HeldKey) error {
+		"a watch without a sitting": func(_ string, h *heldKey) error {
 			h.Limit(0)
 			return nil
 		},
-		"the end of a watch's sitting": func(_ string, h *HeldKey) error {
+		"the end of a watch's sitting": func(_ string, h *heldKey) error {
 			if h.Limit(time.Minute); h.IsLocked() {
 				return errors.New("the key is locked before its time")
 			}
@@ -46,11 +46,11 @@ func TestHeldKeyLocks(t *testing.T) {
 		},
 	} {
 		home := t.TempDir()
-		watch, err := Hold(home, key, time.Hour)
+		watch, err := hold(home, key, time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Hold(home, key, time.Hour); err != nil {
+		if _, err := hold(home, key, time.Hour); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := watch.Sign(statement); err != nil {
@@ -91,7 +91,7 @@ func TestHeldKeyClosesItsToken(t *testing.T) {
 	}
 	inToken := &tokenKey{Signer: fromFile}
 	for _, key := range []keys.Signer{fromFile, inToken} {
-		held, err := Hold(t.TempDir(), key, 0)
+		held, err := hold(t.TempDir(), key, 0)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,7 @@ func holding(t *testing.T, key keys.Signer, sitting time.Duration) (home string,
 	ended = make(chan struct{})
 	go func() {
 		defer close(ended)
-		if err := ServeKey(ctx, home, key, sitting, func() { close(ready) }); err != nil {
+		if err := serveKey(ctx, home, key, sitting, func() { close(ready) }); err != nil {
 			t.Error(err)
 		}
 	}()
@@ -45,7 +45,7 @@ func TestAgentLocks(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(home, agentDir)); err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("others can reach the agent: %v, %v", info.Mode(), err)
 	}
-	watch, err := DialSigner(home)
+	watch, err := dialSigner(home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func TestOneAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	home, _ := holding(t, key, time.Hour)
-	if err := ServeKey(t.Context(), home, key, time.Hour, func() { t.Error("a second agent began") }); err == nil {
+	if err := serveKey(t.Context(), home, key, time.Hour, func() { t.Error("a second agent began") }); err == nil {
 		t.Error("two agents")
 	}
 	dead := t.TempDir()
@@ -105,7 +105,7 @@ func TestOneAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	if err := ServeKey(ctx, dead, key, time.Hour, cancel); err != nil {
+	if err := serveKey(ctx, dead, key, time.Hour, cancel); err != nil {
 		t.Error(err)
 	}
 }
@@ -113,7 +113,7 @@ func TestOneAgent(t *testing.T) {
 // Promise: if the home directory has too long a path for the agent's socket, the error says this.
 func TestLongPathIsNamed(t *testing.T) {
 	home := filepath.Join(t.TempDir(), strings.Repeat("x", 120))
-	if err := ServeKey(t.Context(), home, nil, time.Hour, nil); err == nil || !strings.Contains(err.Error(), "too long for a socket") {
+	if err := serveKey(t.Context(), home, nil, time.Hour, nil); err == nil || !strings.Contains(err.Error(), "too long for a socket") {
 		t.Error(err)
 	}
 }
@@ -126,16 +126,16 @@ func TestAgentEndsAtItsLimits(t *testing.T) {
 		t.Fatal(err)
 	}
 	home, _ := holding(t, key, time.Hour)
-	var commands []*AgentKey
+	var commands []*agentKey
 	for range agentClients {
-		k, err := DialSigner(home)
+		k, err := dialSigner(home)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer k.Close()
 		commands = append(commands, k)
 	}
-	if _, err := DialSigner(home); err == nil {
+	if _, err := dialSigner(home); err == nil {
 		t.Error("one command too many is served")
 	}
 	if _, err := commands[0].Sign(make([]byte, maxLineBytes)); err == nil {

@@ -71,7 +71,7 @@ func Key(settings *home.Settings, o Prompts) (keys.Signer, error) {
 // lockable puts a key that no agent holds within the reach of hotline lock. If that fails, the
 // officer is told, and can still sign.
 func (o Prompts) lockable(settings *home.Settings, key keys.Signer, period time.Duration) keys.Signer {
-	held, err := Hold(settings.Home, key, period)
+	held, err := hold(settings.Home, key, period)
 	if err != nil {
 		o.warn(err)
 	}
@@ -178,7 +178,7 @@ func unlockKeyFile(path, passphraseSource string, ask func(string) ([]byte, erro
 
 // keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
 func keyFromAgent(settings *home.Settings) keys.Signer {
-	key, err := DialSigner(settings.Home)
+	key, err := dialSigner(settings.Home)
 	if err != nil {
 		return nil
 	}
@@ -202,7 +202,7 @@ func HoldKey(ctx context.Context, homeDir string, passphrase []byte, ready func(
 	if err != nil {
 		return err
 	}
-	return ServeKey(ctx, homeDir, key, home.SittingOf(settings), ready)
+	return serveKey(ctx, homeDir, key, home.SittingOf(settings), ready)
 }
 
 // Again opens the key of the settings, and refuses it unless it is inUse. That then signs for a new
@@ -219,10 +219,10 @@ func Again(inUse keys.Signer, settings *home.Settings, pass []byte) error {
 		return fault.Say(fault.CodeKey, "start again", "other-key", "file", settings.Key)
 	}
 	switch inUse := inUse.(type) {
-	case *HeldKey:
+	case *heldKey:
 		inUse.Unlock()
-	case *AgentKey:
-		held, err := Hold(settings.Home, key, home.SittingOf(settings))
+	case *agentKey:
+		held, err := hold(settings.Home, key, home.SittingOf(settings))
 		if err != nil {
 			return err
 		}
@@ -234,7 +234,7 @@ func Again(inUse keys.Signer, settings *home.Settings, pass []byte) error {
 // LimitToSitting makes a key that was unlocked for one command lock at the end of the sitting in
 // the settings, as a key in an agent does. Without a sitting it locks now.
 func LimitToSitting(inUse keys.Signer, settings *home.Settings) {
-	if held, ok := inUse.(*HeldKey); ok {
+	if held, ok := inUse.(*heldKey); ok {
 		held.Limit(home.SittingOf(settings))
 	}
 }

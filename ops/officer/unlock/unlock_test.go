@@ -56,7 +56,7 @@ func startAgent(t *testing.T, home string, key keys.Signer) error {
 	var serving sync.WaitGroup
 	t.Cleanup(serving.Wait)
 	serving.Go(func() {
-		started <- ServeKey(t.Context(), home, key, time.Hour, func() { started <- nil })
+		started <- serveKey(t.Context(), home, key, time.Hour, func() { started <- nil })
 	})
 	return <-started
 }

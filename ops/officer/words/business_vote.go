@@ -41,15 +41,15 @@ func VoteVerdict(p businessFormatter, votes *hotline.Count, now hotline.Time) st
 	if v.Result == casefile.VoteRetracted { // a count would pass for a result
 		return p.Say("vote-retracted", "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
 	}
-	return p.Say(verdicts[v.Result], "count", VoteSupport(p, votes))
+	return p.Say(verdicts[v.Result], "count", voteSupport(p, votes))
 }
 
-// VoteSupport says how many parties chose the proposal and how many are needed, or why we cannot tell.
-func VoteSupport(p businessFormatter, votes *hotline.Count) string {
+// voteSupport says how many parties chose the proposal and how many are needed, or why we cannot tell.
+func voteSupport(p businessFormatter, votes *hotline.Count) string {
 	proposal, need := QuoteOption(p, votes.Options[0].Text), strconv.Itoa(votes.Needed)
 	switch {
 	case votes.Partial && len(votes.Tallies) > 0:
-		return TallyClaim(p, votes, &votes.Tallies[0])
+		return tallyClaim(p, votes, &votes.Tallies[0])
 	case votes.Partial:
 		return p.Say("tally-awaited", "party", string(votes.From), "option", proposal, "need", need)
 	case votes.Undecided:
@@ -58,8 +58,8 @@ func VoteSupport(p businessFormatter, votes *hotline.Count) string {
 	return support(p, votes, votes.For)
 }
 
-// TallyClaim is VoteSupport according to a tally of the asker.
-func TallyClaim(p businessFormatter, votes *hotline.Count, t *hotline.TallyCheck) string {
+// tallyClaim is voteSupport according to a tally of the asker.
+func tallyClaim(p businessFormatter, votes *hotline.Count, t *hotline.TallyCheck) string {
 	return p.Say("tally-claim", "party", string(votes.From), "count", support(p, votes, t.For))
 }
 
@@ -75,9 +75,9 @@ func votesFor(p businessFormatter, count int, option string) string {
 	return p.Say("votes-for", "count", strconv.Itoa(count), "option", QuoteOption(p, option))
 }
 
-// VoteReservations returns what limits a verdict: that positions can still come or may be missing, and
+// voteReservations returns what limits a verdict: that positions can still come or may be missing, and
 // a retraction that has not voided the question.
-func VoteReservations(p businessFormatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
+func voteReservations(p businessFormatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
 	v := casefile.VoteOn(votes, now)
 	switch v.Result {
 	case casefile.VoteRetracted:
@@ -99,8 +99,8 @@ func VoteReservations(p businessFormatter, votes *hotline.Count, now hotline.Tim
 	return phrases
 }
 
-// WhoChose counts and names the parties that chose an option.
-func WhoChose(p businessFormatter, option string, parties []hotline.Party) string {
+// whoChose counts and names the parties that chose an option.
+func whoChose(p businessFormatter, option string, parties []hotline.Party) string {
 	if len(parties) == 0 {
 		return votesFor(p, 0, option)
 	}
@@ -134,7 +134,7 @@ func (r *BusinessRow) voteLines(p businessFormatter) []BusinessLine {
 	}
 	for i, o := range options {
 		if len(o.Parties) > 0 {
-			lines = append(lines, BusinessLine{Text: WhoChose(p, votes.Options[i].Text, o.Parties)})
+			lines = append(lines, BusinessLine{Text: whoChose(p, votes.Options[i].Text, o.Parties)})
 		}
 	}
 	add := func(text string, parties []hotline.Party) {
@@ -148,7 +148,7 @@ func (r *BusinessRow) voteLines(p businessFormatter) []BusinessLine {
 	if unasked := votes.Parties - (1 + len(votes.Asked) - len(votes.Basis.Voteless)); unasked > 0 && !votes.Partial {
 		lines = append(lines, BusinessLine{Text: p.Say("votes-unasked", "count", strconv.Itoa(unasked))})
 	}
-	for _, phrase := range VoteReservations(p, votes, now) {
+	for _, phrase := range voteReservations(p, votes, now) {
 		lines = append(lines, BusinessLine{Text: codebook.Sentence(phrase), IsDeadline: now < votes.Closes})
 	}
 	return lines

@@ -88,7 +88,7 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	if (p.User == "") != (p.Password == "") {
 		return "user and password: go together: write both or neither"
 	}
-	keys, tls := SettingsOfKind(p.Kind)
+	keys, tls := settingsOfKind(p.Kind)
 	switch {
 	case p.Facility < 0 || p.Facility > MaxFacility:
 		return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
@@ -115,7 +115,7 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 
 // inapplicableSetting returns a key that is set although the channel's kind does not have it.
 func (p *Page) inapplicableSetting() string {
-	keys, _ := SettingsOfKind(p.Kind)
+	keys, _ := settingsOfKind(p.Kind)
 	keys = append(keys, "name", "kind", "timeout")
 	for field, value := range reflect.ValueOf(*p).Fields() {
 		// An empty list counts as unset, because programs that generate configurations write one

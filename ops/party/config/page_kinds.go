@@ -37,9 +37,9 @@ func PageKinds() (names []string) {
 	return names
 }
 
-// SettingsOfKind returns the configuration keys that are specific to a kind, and the values that its key
+// settingsOfKind returns the configuration keys that are specific to a kind, and the values that its key
 // tls allows. Both are nil for an unknown kind.
-func SettingsOfKind(kind string) (configKeys, allowedTLSModes []string) {
+func settingsOfKind(kind string) (configKeys, allowedTLSModes []string) {
 	for _, k := range table {
 		if k.name == kind {
 			return slices.Clone(k.keys), slices.Clone(k.tls)

@@ -84,8 +84,8 @@ var ShadowserverTypes = []ShadowserverType{
 		scan_ssl_freak scan_ssl_poodle`},
 }
 
-// ShadowserverTypeNamed returns the type with exactly this name, or nil.
-func ShadowserverTypeNamed(name string) *ShadowserverType {
+// shadowserverTypeNamed returns the type with exactly this name, or nil.
+func shadowserverTypeNamed(name string) *ShadowserverType {
 	for i, t := range ShadowserverTypes {
 		if slices.Contains(strings.Fields(t.Names), name) {
 			return &ShadowserverTypes[i]
@@ -110,7 +110,7 @@ type ShadowserverFile struct {
 func ShadowserverFileNamed(name string) (f ShadowserverFile) {
 	if m := shadowserverName().FindStringSubmatch(strings.ToLower(name)); m != nil {
 		f.Date, _ = time.Parse(time.DateOnly, m[1])
-		f.Report, f.Type = m[2], ShadowserverTypeNamed(m[2])
+		f.Report, f.Type = m[2], shadowserverTypeNamed(m[2])
 	}
 	return f
 }
@@ -124,11 +124,11 @@ var infectionTypes = []struct {
 	suffix string
 	*ShadowserverType
 }{
-	{"ddos_participant", ShadowserverTypeNamed("event4_ddos_participant")},
-	{"ddos_amp", ShadowserverTypeNamed("event4_honeypot_ddos_amp")},
-	{"ddos_amplification", ShadowserverTypeNamed("event4_honeypot_ddos_amp")},
-	{"brute_force", ShadowserverTypeNamed("event4_honeypot_brute_force")},
-	{"_scan", ShadowserverTypeNamed("event4_honeypot_http_scan")},
+	{"ddos_participant", shadowserverTypeNamed("event4_ddos_participant")},
+	{"ddos_amp", shadowserverTypeNamed("event4_honeypot_ddos_amp")},
+	{"ddos_amplification", shadowserverTypeNamed("event4_honeypot_ddos_amp")},
+	{"brute_force", shadowserverTypeNamed("event4_honeypot_brute_force")},
+	{"_scan", shadowserverTypeNamed("event4_honeypot_http_scan")},
 }
 
 // TypeOfRow returns the name and the meaning of the report that has a row with this "infection".

@@ -60,7 +60,7 @@ func IsLetter(r rune) bool { return unicode.IsLetter(r) }
 
 func IsAlphanumeric(c byte) bool { return IsDigit(c) || 'a' <= c|0x20 && c|0x20 <= 'z' }
 
-func IsWordAt(text string, i int) bool { return i < len(text) && IsAlphanumeric(text[i]) }
+func isWordAt(text string, i int) bool { return i < len(text) && IsAlphanumeric(text[i]) }
 
 func IsWordBefore(text string, i int) bool { return i > 0 && IsAlphanumeric(text[i-1]) }
 

@@ -209,9 +209,9 @@ func FindStamps(text string) (list []Stamp, rest string, wrong *Problem) {
 
 // isPartOfName reports whether a piece of a text belongs to a version, a path or a file's name.
 func isPartOfName(text string, from, to int) bool {
-	return IsWordBefore(text, from) || IsWordAt(text, to) ||
+	return IsWordBefore(text, from) || isWordAt(text, to) ||
 		from > 1 && strings.Contains("._@/-", text[from-1:from]) && IsWordBefore(text, from-1) && !IsDigit(text[from-2]) ||
-		to < len(text) && strings.Contains("._-", text[to:to+1]) && IsWordAt(text, to+1)
+		to < len(text) && strings.Contains("._-", text[to:to+1]) && isWordAt(text, to+1)
 }
 
 // readStamp reads a match of clockPattern with the date before it, which starts at or after done,

@@ -60,7 +60,7 @@ func ZoneAtStart(text string) Zone {
 		return Zone{}
 	}
 	word := zoneStart().FindString(text)
-	if word == "" || IsWordAt(text, len(word)) {
+	if word == "" || isWordAt(text, len(word)) {
 		return Zone{}
 	}
 	if strings.Contains(word, "/") {

@@ -25,8 +25,8 @@ type Roster struct {
 	closed    []hotline.Party // parties without a line, because they or we have left
 }
 
-// NewRoster builds the roster of party self from the newest directory of each party.
-func NewRoster(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
+// newRoster builds the roster of party self from the newest directory of each party.
+func newRoster(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
 	peers, officers := map[keys.ID]Caller{}, map[keys.ID]Caller{}
 	r := &Roster{
 		callers: map[string]map[keys.ID]Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},

@@ -39,7 +39,7 @@ type RosterTracker struct {
 // InstallInitialRoster puts the roster of the documents folder in force.
 func (t *RosterTracker) InstallInitialRoster(restoredFromBackup bool) {
 	t.restored = restoredFromBackup
-	r := NewRoster(t.Docs.Party, keyring.NewestDirectoriesInFolder(t.Docs.Folder))
+	r := newRoster(t.Docs.Party, keyring.NewestDirectoriesInFolder(t.Docs.Folder))
 	r.removeSuspendedOfficers(t.Cache.SuspendedKeyIDs(0, nil))
 	t.installRoster(r)
 }
@@ -183,7 +183,7 @@ func (t *RosterTracker) rebuildFromLedger() bool {
 		return t.running && t.Get().NodesOf(p) != nil && !slices.Contains(t.parted, p)
 	})
 	list = slices.DeleteFunc(list, func(d *hotline.SignedDirectory) bool { return slices.Contains(closed, d.Party) })
-	r := NewRoster(t.Docs.Party, list)
+	r := newRoster(t.Docs.Party, list)
 	r.closed = closed
 	r.removeSuspendedOfficers(suspended)
 	// If all nodes of a group have moved, they find each other only at the new addresses. The

@@ -14,7 +14,7 @@ func TestGuestIsAdmittedToTheGroupAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0
 	tracker := &RosterTracker{Changed: func() { changes++ }}
-	tracker.installRoster(NewRoster("XA", nil))
+	tracker.installRoster(newRoster("XA", nil))
 	unlisted := hotline.Node{Name: "XA-4"}
 	tracker.AdmitUnlistedNodes([]hotline.Node{unlisted})
 	tracker.AdmitUnlistedNodes([]hotline.Node{unlisted})

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// HoldLimit is the longest wait for the peers' hellos. After it we would rather fork than not
+	// holdLimit is the longest wait for the peers' hellos. After it we would rather fork than not
 	// warn.
-	HoldLimit = 3 * time.Second
+	holdLimit = 3 * time.Second
 	// lostLinesPause limits the waits for lost lines, because a peer can close its line at will.
 	lostLinesPause = time.Minute
 	// leastJump is more than a time service steps a running clock.
@@ -59,10 +59,10 @@ func (h *Hold) readBootTime() time.Time {
 func (h *Hold) isWaiting() bool { return len(h.awaited) > 0 && time.Now().Before(h.until) }
 
 // begin forgets all earlier hellos. A wait that is under way keeps its end, so that no signature is
-// delayed for longer than HoldLimit. The caller holds h.mu.
+// delayed for longer than holdLimit. The caller holds h.mu.
 func (h *Hold) begin() {
 	if !h.isWaiting() {
-		h.until, h.over = time.Now().Add(HoldLimit), make(chan struct{})
+		h.until, h.over = time.Now().Add(holdLimit), make(chan struct{})
 	}
 	h.awaited = map[hotline.Party][]hotline.Node{}
 	for _, p := range h.Peers() {
@@ -119,7 +119,7 @@ func (h *Hold) NoteHello(from hotline.Party, hello *link.Hello) {
 	}
 }
 
-// Await returns when signatures are no longer held back, after HoldLimit at the latest. It fails
+// Await returns when signatures are no longer held back, after holdLimit at the latest. It fails
 // only if ctx ends first. Ask the Heads afterwards whether the node may sign.
 func (h *Hold) Await(ctx context.Context) error {
 	h.CheckClock()

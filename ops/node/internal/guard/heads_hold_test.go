@@ -45,11 +45,11 @@ func TestHoldEndsWithTheHellos(t *testing.T) {
 		hellos []link.Hello
 		want   time.Duration
 	}{
-		"silence":                       {nil, HoldLimit},
+		"silence":                       {nil, holdLimit},
 		"one node is sure":              {[]link.Hello{{Node: "XB-2", Head: head}}, time.Second},
-		"one node names no head":        {[]link.Hello{{Node: "XB-1", Unsure: true}}, HoldLimit},
+		"one node names no head":        {[]link.Hello{{Node: "XB-1", Unsure: true}}, holdLimit},
 		"no node names a head":          {[]link.Hello{{Node: "XB-1", Unsure: true}, {Node: "XB-2", Unsure: true}}, time.Second},
-		"another head may be to follow": {[]link.Hello{{Node: "XB-1", Unsure: true}, {Node: "XB-2", Unsure: true, Head: head}}, HoldLimit},
+		"another head may be to follow": {[]link.Hello{{Node: "XB-1", Unsure: true}, {Node: "XB-2", Unsure: true, Head: head}}, holdLimit},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := startHold()
@@ -71,13 +71,13 @@ func TestLostLinesHoldOnceAMinute(t *testing.T) {
 		n.NoteHello("XB", &link.Hello{})
 		n.NoteLostLines()
 		next := time.Now().Add(time.Minute)
-		n.expectDelay(t, "the first loss", HoldLimit)
+		n.expectDelay(t, "the first loss", holdLimit)
 		for ; time.Now().Before(next); time.Sleep(time.Second) {
 			n.NoteLostLines()
 			n.expectDelay(t, "a further loss", 0)
 		}
 		n.NoteLostLines()
-		n.expectDelay(t, "a loss in the next minute", HoldLimit)
+		n.expectDelay(t, "a loss in the next minute", holdLimit)
 	})
 }
 
@@ -88,7 +88,7 @@ func TestJumpOfTheClockHolds(t *testing.T) {
 		n := startHold()
 		n.NoteHello("XB", &link.Hello{})
 		for _, c := range []struct{ jump, want time.Duration }{
-			{time.Second, 0}, {time.Hour, HoldLimit}, {0, 0}, {-time.Hour, HoldLimit},
+			{time.Second, 0}, {time.Hour, holdLimit}, {0, 0}, {-time.Hour, holdLimit},
 		} {
 			n.jumped += c.jump
 			n.expectDelay(t, "a jump of "+c.jump.String(), c.want)

@@ -83,7 +83,7 @@ func (s *loggedPages) describe(p *ledger.Paging) *openPage {
 }
 
 func (s *loggedPages) names(p *ledger.Paging) pageNames {
-	return pageNames{own: rungName(p), audience: MergeAudience(p), merged: s.merge.IsMerged(p)}
+	return pageNames{own: rungName(p), audience: mergeAudience(p), merged: s.merge.IsMerged(p)}
 }
 
 func rungName(p *ledger.Paging) string { return hex.EncodeToString(p.Key[:]) }

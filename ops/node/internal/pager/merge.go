@@ -23,8 +23,8 @@ const (
 	// maxUnmergedLocal replaces maxUnmerged for duties without a peer. It is higher because only
 	// our own scripts open such duties in bulk.
 	maxUnmergedLocal = 50
-	// MergePause is the least time between two merged pages to the same audience, in milliseconds.
-	MergePause hotline.Time = 60_000
+	// mergePause is the least time between two merged pages to the same audience, in milliseconds.
+	mergePause hotline.Time = 60_000
 	// maxSkew is how far a former leader's clock may be ahead.
 	maxSkew = hotline.Time(hotline.MaxClockSkew / time.Millisecond)
 )
@@ -54,8 +54,8 @@ func audienceOf(p *ledger.Paging) audience {
 	return audience{queueKeyOfPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
 }
 
-// MergeAudience names the pages that one merged page would stand for, alike on all nodes.
-func MergeAudience(p *ledger.Paging) string {
+// mergeAudience names the pages that one merged page would stand for, alike on all nodes.
+func mergeAudience(p *ledger.Paging) string {
 	a := audienceOf(p)
 	return fmt.Sprintf("%d %s %d %d %d %s: %s", a.duty, a.peer, a.seat, a.status, a.precedence, a.office, a.targets)
 }
@@ -155,7 +155,7 @@ func (m *MergedPages) inherit(open []ledger.Paging, now hotline.Time) {
 	}
 
 	for a, c := range newest {
-		if now-c.sent < MergePause {
+		if now-c.sent < mergePause {
 			m.last[a] = min(c.sent, now)
 		}
 	}
@@ -183,7 +183,7 @@ func (m *MergedPages) recountQueuesDropFinished(open []ledger.Paging, now hotlin
 		}
 	}
 	maps.DeleteFunc(m.covers, func(due uint64, _ cover) bool { return live[due] == nil })
-	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= MergePause || now < t })
+	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= mergePause || now < t })
 	return live
 }
 

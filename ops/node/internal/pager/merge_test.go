@@ -54,25 +54,25 @@ func TestFloodPagesOnceAMinute(t *testing.T) {
 	l.add(1, "XB", hotline.Immediate, "desk")
 	l.add(1, "XB", hotline.Flash, "director")
 	l.want(3, "XC#1401/0 XB#1402/0 XB#1403/1401")
-	l.want(MergePause, "")
-	l.want(MergePause+1, "XB#101/1401")
-	l.want(10*MergePause, "") // the ladder asks for no repetition
+	l.want(mergePause, "")
+	l.want(mergePause+1, "XB#101/1401")
+	l.want(10*mergePause, "") // the ladder asks for no repetition
 	for i := range 3 {
 		l.open[i].Stage, l.open[i].Repeat = ledger.PageIntend, 1
 	}
-	l.want(11*MergePause, "XB#1/1401")
-	l.want(12*MergePause, "")
+	l.want(11*mergePause, "XB#1/1401")
+	l.want(12*mergePause, "")
 }
 
 // Promise: no duty is left without an alarm when the page that stood for it fails or is over.
 func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 	l := &leader{T: t}
 	l.add(10, "XB", hotline.Flash, "desk")
-	l.want(5*MergePause, "XB#1/10")
+	l.want(5*mergePause, "XB#1/10")
 	l.open[0].Taken = nil
-	l.want(6*MergePause, "XB#2/10")
+	l.want(6*mergePause, "XB#2/10")
 	l.open = slices.Delete(l.open, 0, 8)
-	l.want(6*MergePause+1, "") // an officer works through them
+	l.want(6*mergePause+1, "") // an officer works through them
 	l.want(0, "XB#9/2")        // a clock that was set back holds nothing up
 	l.open = nil
 	l.add(1, "XB", hotline.Flash, "desk")
@@ -83,20 +83,20 @@ func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 func TestNewLeaderGoesOnWithAFlood(t *testing.T) {
 	l := &leader{T: t}
 	l.add(10, "XB", hotline.Flash, "desk")
-	l.want(MergePause, "XB#1/10")
-	l.open[0].Taken[0].First = MergePause
+	l.want(mergePause, "XB#1/10")
+	l.open[0].Taken[0].First = mergePause
 	l.MergedPages = MergedPages{}
-	l.want(MergePause+1, "")
+	l.want(mergePause+1, "")
 
 	l.add(1, "XB", hotline.Flash, "desk")
-	l.open[10].Page.Time = MergePause + 2
+	l.open[10].Page.Time = mergePause + 2
 	l.MergedPages = MergedPages{}
-	l.want(MergePause+3, "")
-	l.want(2*MergePause, "XB#11/11")
-	l.open[10].Taken[0].First = 2 * MergePause
+	l.want(mergePause+3, "")
+	l.want(2*mergePause, "XB#11/11")
+	l.open[10].Taken[0].First = 2 * mergePause
 	l.MergedPages = MergedPages{}
-	l.want(5*MergePause, "")
+	l.want(5*mergePause, "")
 
 	l.open = l.open[1:10] // both pages that went out are acknowledged
-	l.want(5*MergePause+1, "XB#2/9")
+	l.want(5*mergePause+1, "XB#2/9")
 }

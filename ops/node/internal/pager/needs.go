@@ -171,10 +171,10 @@ func (r *openRung) nextStep(last *need) ledger.Paging {
 func (s *rungSchedule) begin(r *openRung, p ledger.Paging, now hotline.Time,
 	describe func(*ledger.Paging, int) *openPage) {
 	// The leader names the audience after the officers in its log, and the rota may have moved on.
-	own, audiences := rungName(&p), []string{MergeAudience(&p), MergeAudience(&r.logged)}
+	own, audiences := rungName(&p), []string{mergeAudience(&p), mergeAudience(&r.logged)}
 	n := &need{id: own, own: own, urgent: urgencyOf(&p.Page).IsUrgent()}
 	if s.merge.IsMerged(&p) {
-		n.names, n.due, n.pace = append(audiences, own), now, MergePause
+		n.names, n.due, n.pace = append(audiences, own), now, mergePause
 		for _, other := range s.begun {
 			if other != nil && other.names[0] == audiences[0] {
 				other.replaced = true

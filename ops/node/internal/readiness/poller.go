@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	// PollInterval is the pause between two polls of the group's other nodes.
-	PollInterval = 5 * time.Second
-	// PollTimeout limits the wait for one node's report.
-	PollTimeout = 3 * time.Second
+	// pollInterval is the pause between two polls of the group's other nodes.
+	pollInterval = 5 * time.Second
+	// pollTimeout limits the wait for one node's report.
+	pollTimeout = 3 * time.Second
 	// faultGrace is how long another node may be unreachable, lag behind or lack a line before that
 	// becomes a finding. It is longer than a restart takes.
 	faultGrace = 12 * time.Second
@@ -60,7 +60,7 @@ type nodeState struct {
 func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 	loop := p.Pulse.Watch("the check of the other nodes")
 	defer loop.End()
-	for ; ctx.Err() == nil; timing.Sleep(ctx, PollInterval) {
+	for ; ctx.Err() == nil; timing.Sleep(ctx, pollInterval) {
 		loop.Turn()
 		names := p.Group.OtherNodes()
 		answers := make([]*ready.Node, len(names))
@@ -90,7 +90,7 @@ func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
 
 // fetchReport returns the report of another node, or nil if it does not answer.
 func (p *Poller) fetchReport(ctx context.Context, name string) *ready.Node {
-	ctx, cancel := context.WithTimeout(ctx, PollTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	sent := p.Now()
 	reply := p.Group.AskNode(ctx, name, &group.Request{Report: true})

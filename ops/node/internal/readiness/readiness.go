@@ -199,7 +199,7 @@ func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name
 // ends.
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 	ch.lists.search(ch.Store, ch.Docs.Party)
-	for timing.Sleep(ctx, PollInterval) {
+	for timing.Sleep(ctx, pollInterval) {
 		ch.lists.search(ch.Store, ch.Docs.Party)
 		facts := ch.collectFacts()
 		findings := ready.Check(facts).Findings

@@ -60,8 +60,8 @@ func isUnprovenClaim(f *ready.Finding) bool {
 	return f.Code == ready.LogDisputed || f.Code == ready.WitnessRefuses
 }
 
-// ReminderSchedule remembers which readiness findings were paged, and when. The zero value is ready to use.
-type ReminderSchedule struct {
+// reminderSchedule remembers which readiness findings were paged, and when. The zero value is ready to use.
+type reminderSchedule struct {
 	known  map[string]*history
 	last   time.Time    // time of the last regular page
 	broken []ready.Code // findings of severity Broken in that page
@@ -113,10 +113,10 @@ func findingKey(f *ready.Finding) string {
 // DueFindings takes the current findings and returns those to name in a page now, or nil if no page
 // is due. A page names every finding that has lasted long enough, so that their later reminders
 // coincide.
-func (s *ReminderSchedule) DueFindings(current []ready.Finding, now time.Time) (toPage []ready.Finding) {
+func (s *reminderSchedule) DueFindings(current []ready.Finding, now time.Time) (toPage []ready.Finding) {
 	// A clock that was set back must not put off the next page.
 	if s.known == nil || s.checked.Sub(now) > urgentGap {
-		*s = ReminderSchedule{known: map[string]*history{}, claims: map[string]time.Time{}}
+		*s = reminderSchedule{known: map[string]*history{}, claims: map[string]time.Time{}}
 	}
 	maps.DeleteFunc(s.claims, func(_ string, next time.Time) bool { return !now.Before(next) })
 	s.checked = now
@@ -155,7 +155,7 @@ func (s *ReminderSchedule) DueFindings(current []ready.Finding, now time.Time) (
 }
 
 // thatPage returns the findings that may page, worst first, with the severity that sets their pace.
-func (s *ReminderSchedule) thatPage(current []ready.Finding, now time.Time) (list []ready.Finding) {
+func (s *reminderSchedule) thatPage(current []ready.Finding, now time.Time) (list []ready.Finding) {
 	if now.Sub(s.clockSeen) >= clockPagesRenewed {
 		s.clockPages = 0
 	}
@@ -175,7 +175,7 @@ func (s *ReminderSchedule) thatPage(current []ready.Finding, now time.Time) (lis
 }
 
 // RecordPage records that the findings which DueFindings has just returned are being paged.
-func (s *ReminderSchedule) RecordPage(findings []ready.Finding, now time.Time) {
+func (s *reminderSchedule) RecordPage(findings []ready.Finding, now time.Time) {
 	s.lastAny = now
 	for _, f := range findings {
 		h := s.known[findingKey(&f)]

@@ -11,7 +11,7 @@ import (
 // Promise: other parties that lie about the time can wake our technician three times, and then not
 // before they have been quiet for a week.
 func TestContradictedClockPagesThreeTimes(t *testing.T) {
-	var s ReminderSchedule
+	var s reminderSchedule
 	now := time.Unix(1_800_000_000, 0)
 	for _, c := range []struct{ quietHours, pages int }{{0, 3}, {7*24 - 1, 0}, {7 * 24, 3}} {
 		pages := 0

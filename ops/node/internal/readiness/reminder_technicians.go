@@ -27,7 +27,7 @@ const (
 // has woken somebody, never because another ought to. The zero value is ready for concurrent use.
 type Reminder struct {
 	mu        sync.Mutex
-	schedule  ReminderSchedule
+	schedule  reminderSchedule
 	call      *call
 	paged     map[string]time.Time // when this node woke a technician, by findingKey
 	now       time.Time            // of the last Update

@@ -57,7 +57,7 @@ func TestPagesAreFew(t *testing.T) {
 			return []ready.Finding{f}
 		}, 6},
 	} {
-		var s ReminderSchedule
+		var s reminderSchedule
 		pages := 0
 		for at := time.Duration(0); at < test.span; at += time.Minute {
 			if due := s.DueFindings(test.at(at), start.Add(at)); due != nil {
