@@ -136,6 +136,9 @@ func TestManualsKeepTheGuaranteesOfTheReadme(t *testing.T) {
 	}
 }
 
+// usesKeys finds the names of package keyring that lead to private keys. Its documents are public.
+var usesKeys = regexp.MustCompile(`\bkeyring\.(Keyring|Load|Rotation)\b`)
+
 // Promise: the reviewer's list in ARCHITECTURE names only packages that exist, and each component
 // of the node that can reach the group's keys.
 func TestListForReviewersKeepsItsRules(t *testing.T) {
@@ -158,8 +161,7 @@ func TestListForReviewersKeepsItsRules(t *testing.T) {
 		if name == "nodetest" { // so it is in no program
 			continue
 		}
-		if isComponent && !f.isTest() && strings.Contains(string(f.text), components+`keyring"`) &&
-			!strings.Contains(section, "`"+name+"`") {
+		if isComponent && !f.isTest() && usesKeys.Match(f.text) && !strings.Contains(section, "`"+name+"`") {
 			t.Errorf("%s uses the group's keys: name it among what must be trusted in %s", f.path, architecture)
 		}
 	}
