@@ -126,7 +126,7 @@ func (h *hub) nextOffer(t *testing.T) (o offer) {
 // connectDesk returns an officer's client of one node, which is closed when the test ends.
 func connectDesk(t *testing.T, officer *keys.Private, n hotline.Node) *desk.Client {
 	t.Helper()
-	client, err := desk.NewClient(officer, []desk.Node{{Name: n.Name, Addr: n.Addr, Key: n.Key}})
+	client, err := desk.Dialer{}.NewClient(officer, []desk.Node{{Name: n.Name, Addr: n.Addr, Key: n.Key}})
 	if err != nil {
 		t.Fatal(err)
 	}

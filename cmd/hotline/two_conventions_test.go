@@ -67,7 +67,7 @@ func textsOfPage(t *testing.T, event page.Event) []string {
 		cfg.Officers = append(cfg.Officers,
 			config.Officer{Name: name, Language: string(l), Addresses: map[string]string{"sms": name}})
 	}
-	pager, err := page.OpenForNode(cfg)
+	pager, err := page.Open(cfg)
 	must(t, err)
 	defer pager.Close()
 	must(t, pager.Try(t.Context(), n, "sms").Err)

@@ -167,7 +167,7 @@ func checkConfig(ctx context.Context, out io.Writer, cfg *config.Config, path st
 		return err
 	}
 	usePagedOfficers(out, cfg)
-	channels, err := page.OpenForNode(cfg)
+	channels, err := page.Open(cfg)
 	if err != nil {
 		return err
 	}

@@ -53,7 +53,7 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 	}
 	var b *node.BackupInfo
 	err = packaged.writeDataAndChown(cfg, func(cfg *config.Config) (err error) {
-		if b, err = node.RestoreNewest(cfg, from, pass, newLogger(cfg.Log)); err == nil {
+		if b, err = node.Restore(cfg, from, pass, newLogger(cfg.Log)); err == nil {
 			recordRestoredVersion(cfg.Data)
 		}
 		return err

@@ -130,7 +130,7 @@ func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []stri
 
 func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names []string) error {
 	usePagedOfficers(out, cfg)
-	channels, err := page.OpenForNode(cfg)
+	channels, err := page.Open(cfg)
 	if err != nil {
 		return err
 	}

@@ -66,8 +66,6 @@ func Connect(ctx context.Context, key keys.Signer, nodes []Node) (*Client, error
 	return Dialer{}.Connect(ctx, key, nodes)
 }
 
-// NewClient returns a client that connects at its first request. The caller must close the Client.
-func NewClient(key keys.Signer, nodes []Node) (*Client, error) { return Dialer{}.NewClient(key, nodes) }
 
 // Dialer holds the options of a Client. Every Client tries UDP first, and TCP shortly after.
 type Dialer struct {

@@ -38,7 +38,7 @@ func clientWithToken(t *testing.T, before func() error) (*Client, *keyInToken) {
 	for name := range p.Nodes {
 		nodes = append(nodes, startNode(t, p, name, &fakeHost{}).Node)
 	}
-	c, err := NewClient(key, nodes)
+	c, err := Dialer{}.NewClient(key, nodes)
 	if err != nil {
 		t.Fatal(err)
 	}

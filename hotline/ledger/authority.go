@@ -161,18 +161,6 @@ func OwnOf(localStatement *hotline.Statement, e *hotline.Entry, sent *hotline.Se
 	return &Own{localStatement, hotline.MustMarshal(hotline.SenderEntryOf(e, sent))}
 }
 
-// OwnFrom turns a function that reads raw log entries into one that reads our statements, as Verify
-// needs.
-func OwnFrom(entry func(index uint64) ([]byte, error)) func(uint64) (*Own, error) {
-	return func(index uint64) (*Own, error) {
-		raw, err := entry(index)
-		if err != nil {
-			return nil, err
-		}
-		return ReadOwn(raw)
-	}
-}
-
 func (s *State) verifyReceipt(c *Command, sentStatementAt func(index uint64) (*Own, error)) error {
 	rc, err := c.parseReceipt()
 	if err != nil {

@@ -130,3 +130,24 @@ func (s *State) FillNotes(id hotline.CaseID, n int, by string, at hotline.Time) 
 
 // FillTriage makes the triage queue n hits long.
 func (s *State) FillTriage(n int) { s.working.Hits = make([]hotline.Hit, n) }
+
+// OwnFrom turns a function that reads raw log entries into one that reads our statements, as Verify
+// needs.
+func OwnFrom(entry func(index uint64) ([]byte, error)) func(uint64) (*Own, error) {
+	return func(index uint64) (*Own, error) {
+		raw, err := entry(index)
+		if err != nil {
+			return nil, err
+		}
+		return ReadOwn(raw)
+	}
+}
+
+// Next is Feed for an entry that is not decoded yet.
+func (r *Replay) Next(index uint64, raw []byte, verify func(*Command) error) error {
+	e, content, err := hotline.DecodeEntry(raw)
+	if err != nil {
+		return &Difference{Index: index, Text: err.Error()}
+	}
+	return r.Feed(index, e, content, verify)
+}

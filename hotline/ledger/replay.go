@@ -89,17 +89,9 @@ func (r *Replay) skip(index uint64) error {
 	return nil
 }
 
-// Next replays the entry at index. It first calls verify with the command that caused the entry.
-// verify may be nil for derived entries.
-func (r *Replay) Next(index uint64, raw []byte, verify func(*Command) error) error {
-	e, content, err := hotline.DecodeEntry(raw)
-	if err != nil {
-		return &Difference{Index: index, Text: err.Error()}
-	}
-	return r.Feed(index, e, content, verify)
-}
 
-// Feed is like Next, but takes an entry that hotline.DecodeEntry has already decoded.
+// Feed replays the entry at index, which hotline.DecodeEntry has decoded. It first calls verify
+// with the command that caused the entry. verify may be nil for derived entries.
 func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	if err := r.inEveryAlternative(func(r *Replay) error { return r.beginEntry(index, e) }); err != nil {
 		return err

@@ -85,7 +85,7 @@ func TestAddressReachesEveryNode(t *testing.T) {
 		})
 		restored := *b.cfgs[0]
 		restored.Data = filepath.Join(t.TempDir(), "data")
-		if _, err := node.Restore(&restored, backup.Dir, testPassphrase, job.Log); err != nil {
+		if _, err := node.RestoreOffline(&restored, backup.Dir, testPassphrase, job.Log); err != nil {
 			t.Fatal(err)
 		}
 		if officers, err := node.PagedOfficers(&restored); fmt.Sprint(officers, err) != paged(0) {

@@ -80,7 +80,7 @@ func TestBackupsOfANodeThatWentBack(t *testing.T) {
 		}
 		a.lose(t)
 		saved := slices.DeleteFunc(tips, func(dir string) bool { return dir == first.Dir || dir == second.Dir })[0]
-		if m, err := node.Restore(a.cfgs[0], saved, testPassphrase, slog.New(slog.DiscardHandler)); err != nil || m.Size != size {
+		if m, err := node.RestoreOffline(a.cfgs[0], saved, testPassphrase, slog.New(slog.DiscardHandler)); err != nil || m.Size != size {
 			t.Errorf("the node had %d entries, and its backup gives %+v: %v", size, m, err)
 		}
 	})

@@ -62,7 +62,7 @@ func (p *party) lose(t *testing.T) {
 
 func (p *party) restore(t *testing.T, dir string) {
 	t.Helper()
-	if _, err := node.Restore(p.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler)); err != nil {
+	if _, err := node.RestoreOffline(p.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -222,14 +222,14 @@ func TestTamperedBackupIsRefused(t *testing.T) {
 		a := w.parties["XA"]
 		w.settled("XA", "XB")
 		dir := w.backUp(a)
-		if _, err := node.Restore(a.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler)); err == nil ||
+		if _, err := node.RestoreOffline(a.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler)); err == nil ||
 			!strings.Contains(err.Error(), "not empty") {
 			t.Fatalf("a data directory in use is written over: %v", err)
 		}
 		a.lose(t)
 		refused := func(name, want string) {
 			t.Helper()
-			_, err := node.Restore(a.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler))
+			_, err := node.RestoreOffline(a.cfgs[0], dir, testPassphrase, slog.New(slog.DiscardHandler))
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s changed: %v, want an error that names %s", name, err, want)
 			}

@@ -284,3 +284,12 @@ func (n *Node) PagesReport() []byte {
 }
 
 var ErrLeftDirectory = errLeftDirectory
+
+// RestoreOffline is Restore without the search for running nodes, which needs real sockets.
+func RestoreOffline(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*hotline.Backup, error) {
+	b, err := restore(cfg, dir, passphrase, log, func(*hotline.SignedDirectory) error { return nil })
+	if err != nil {
+		return nil, err
+	}
+	return b.Manifest, nil
+}

@@ -185,7 +185,7 @@ func (n *Node) loadDocumentsAndSecrets(restart bool) (err error) {
 	if n.local.heartbeat.Send, err = page.OpenHeartbeat(n.cfg); err != nil {
 		return err
 	}
-	n.local.channels, err = page.OpenForNode(n.cfg)
+	n.local.channels, err = page.Open(n.cfg)
 	return err
 }
 

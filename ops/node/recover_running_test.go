@@ -40,7 +40,7 @@ func TestRecoveryIsRefusedWhileTheGroupRuns(t *testing.T) {
 	}
 	refused("recover --from", recoverFrom(recovery.Order{Sources: []string{backup}}), "XA-2, XA-3")
 	refused("recover --no-backup", recoverFrom(recovery.Order{NoBackup: true}), "XA-2, XA-3")
-	_, err := node.RestoreNewest(a.cfgs[0], backup, testPassphrase, slog.New(slog.DiscardHandler))
+	_, err := node.Restore(a.cfgs[0], backup, testPassphrase, slog.New(slog.DiscardHandler))
 	refused("restore", err, "XA-2, XA-3")
 	if _, err := os.Stat(a.cfgs[0].Data); err == nil {
 		t.Fatal("a refused recovery has written a data directory")

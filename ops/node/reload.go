@@ -10,7 +10,7 @@ import (
 func (n *Node) ReloadPages(cfg *config.Config) error {
 	n.local.reloading.Lock()
 	defer n.local.reloading.Unlock()
-	channels, err := page.OpenForNode(cfg)
+	channels, err := page.Open(cfg)
 	if err != nil {
 		return err
 	}

@@ -29,26 +29,17 @@ import (
 	"example.org/hotline/ops/party/recovery"
 )
 
-// Restore makes a node's data directory from the backup in dir. It starts no node. It verifies the
-// whole backup before it writes there, and an error names the bad file. The data directory must be
-// absent or empty. If the backup has a newer directory than the node's folder, its documents are
-// copied to that folder first.
+
+// Restore makes a node's data directory from the backup in dir, or from the newest if dir is a
+// folder of backups, and says which it took. It starts no node. It verifies the whole backup before
+// it writes there, and an error names the bad file. The data directory must be absent or empty. If
+// the backup has a newer directory than the node's folder, its documents are copied there first.
 //
 // The node starts a new group of one, and the other nodes of a larger group join with empty
 // directories. The node signs nothing until its peers have said which head of the log they hold
-// (SPEC §7.5), or until ConfirmWithoutPeers was called. Restore uses no network, so the caller must
-// know that no other node of the group runs before it starts this one.
-func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*hotline.Backup, error) {
-	b, err := restore(cfg, dir, passphrase, log, func(*hotline.SignedDirectory) error { return nil })
-	if err != nil {
-		return nil, err
-	}
-	return b.Manifest, nil
-}
-
-// RestoreNewest is like Restore, but refuses while another node of the group runs, and says which
-// backup it took and how old that is. Both take the newest if dir is a folder of backups.
-func RestoreNewest(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*BackupInfo, error) {
+// (SPEC §7.5), or until ConfirmWithoutPeers was called. Restore refuses while another node of the
+// group runs.
+func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*BackupInfo, error) {
 	return restore(cfg, dir, passphrase, log, func(own *hotline.SignedDirectory) error {
 		return requireGroupStopped(context.Background(), cfg, own)
 	})

@@ -49,7 +49,7 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
+		channels, err := page.Open(&config.Config{Pages: cfg.Pages, Officers: cfg.Officers})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -99,7 +99,7 @@ func TestSetupConfiguresCallsAndHeartbeat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		channels, err := page.OpenForNode(cfg)
+		channels, err := page.Open(cfg)
 		if err != nil || !channels.HasAddress("phone", "XB-O1") || cfg.Pages[0].From != "4870" {
 			t.Errorf("%s: %+v, %v", dir, cfg.Pages, err)
 		}

@@ -31,7 +31,7 @@ func TestPagesGoThroughARealProxy(t *testing.T) {
 	url, got := receiver(t, id, http.StatusOK)
 	open := func(c config.Page, password string) *Pager {
 		c.Name, c.URL, c.CA = "one", url, id.cert
-		p, err := OpenForNode(&config.Config{Pages: []config.Page{c},
+		p, err := Open(&config.Config{Pages: []config.Page{c},
 			Proxy: config.Proxy{URL: addr, User: "xb", Password: "file:" + write(t, "word", []byte(password))}})
 		if err != nil {
 			t.Fatal(err)

@@ -68,7 +68,7 @@ func openForOfficers(t *testing.T, c config.Page, addresses ...string) *Pager {
 	if err := cfg.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	p, err := OpenWithOfficers(cfg.Pages, cfg.Officers)
+	p, err := Open(&config.Config{Pages: cfg.Pages, Officers: cfg.Officers})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -171,8 +171,8 @@ func TestOnlyTheServiceTakesAPage(t *testing.T) {
 
 // Promise: the URL of a webhook, saved as the secret, never goes to another server.
 func TestWebhookOfAnotherServerIsRefused(t *testing.T) {
-	_, err := Open([]config.Page{{Name: "one", Kind: "http", Preset: "mattermost", URL: "http://127.0.0.1:1",
-		Secret: "file:" + write(t, "secret", []byte("http://127.0.0.1:2/hooks/tr0ub4dor"))}})
+	_, err := Open(&config.Config{Pages: []config.Page{{Name: "one", Kind: "http", Preset: "mattermost", URL: "http://127.0.0.1:1",
+		Secret: "file:" + write(t, "secret", []byte("http://127.0.0.1:2/hooks/tr0ub4dor"))}}})
 	if err == nil || !strings.Contains(err.Error(), "does not match url") || strings.Contains(err.Error(), "tr0ub4dor") {
 		t.Errorf("got %v", err)
 	}
@@ -180,8 +180,8 @@ func TestWebhookOfAnotherServerIsRefused(t *testing.T) {
 
 // Promise: a saved URL of the right server with a wrong path is not blamed on the server.
 func TestWebhookWithAnotherPathIsRefused(t *testing.T) {
-	_, err := Open([]config.Page{{Name: "one", Kind: "http", Preset: "slack", URL: "https://slack.example.org",
-		Secret: "file:" + write(t, "secret", []byte("https://slack.example.org/triggers/tr0ub4dor"))}})
+	_, err := Open(&config.Config{Pages: []config.Page{{Name: "one", Kind: "http", Preset: "slack", URL: "https://slack.example.org",
+		Secret: "file:" + write(t, "secret", []byte("https://slack.example.org/triggers/tr0ub4dor"))}}})
 	if err == nil || !strings.Contains(err.Error(), "not followed by /services/") ||
 		strings.Contains(err.Error(), "tr0ub4dor") {
 		t.Errorf("got %v", err)

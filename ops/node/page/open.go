@@ -15,18 +15,11 @@ import (
 	"example.org/hotline/ops/party/config"
 )
 
-// Open returns a pager for channels without addresses of individual officers: every page goes to
-// its channel's own destination. See OpenWithOfficers.
-func Open(list []config.Page) (*Pager, error) { return OpenWithOfficers(list, nil) }
 
-// OpenWithOfficers is like OpenForNode for a node without a proxy.
-func OpenWithOfficers(channels []config.Page, officers []config.Officer) (*Pager, error) {
-	return OpenForNode(&config.Config{Pages: channels, Officers: officers})
-}
 
-// OpenForNode returns a pager with the channels, officers and proxy of a configuration, and reads
+// Open returns a pager with the channels, officers and proxy of a configuration, and reads
 // the secrets. It makes no connection. An error names the channel, and the node must not start.
-func OpenForNode(cfg *config.Config) (*Pager, error) {
+func Open(cfg *config.Config) (*Pager, error) {
 	channels := cfg.Pages
 	var lanes []*channelState
 	var all []error

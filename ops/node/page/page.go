@@ -3,7 +3,7 @@
 // §6.10).
 //
 // A [Notice] is the content of a page: ids, duty, precedence, status, peer, deadline, office and
-// targets, but never a statement's text. [OpenForNode] builds a [Pager] from the
+// targets, but never a statement's text. [Open] builds a [Pager] from the
 // configuration, [Pager.Deliver] sends a notice, and [Pager.KeepTesting] tests each channel daily.
 // Each implementation of [Channel] has its own file: http, mail, webhook, alertmanager, syslog,
 // command.

@@ -160,7 +160,7 @@ func freeAddr(t *testing.T) string {
 func openOne(t *testing.T, c config.Page) *Pager {
 	t.Helper()
 	c.Name = "one"
-	p, err := Open([]config.Page{c})
+	p, err := Open(&config.Config{Pages: []config.Page{c}})
 	if err != nil {
 		t.Fatal(err)
 	}

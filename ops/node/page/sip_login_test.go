@@ -145,7 +145,7 @@ func TestCallsAndCancelsAreSpreadOut(t *testing.T) {
 		n.Targets = append(n.Targets, fmt.Sprint("XB-L", i))
 		list = append(list, config.Officer{Name: n.Targets[i], Addresses: map[string]string{"one": fmt.Sprint(200 + i)}})
 	}
-	p, err := OpenWithOfficers([]config.Page{c}, list)
+	p, err := Open(&config.Config{Pages: []config.Page{c}, Officers: list})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -183,7 +183,7 @@ func TestSyslogShowsAClientCertificate(t *testing.T) {
 		}
 	}
 	c.Secret = secret(id.cert)
-	if _, err := Open([]config.Page{c}); err == nil || !strings.Contains(err.Error(), "its unencrypted key") {
+	if _, err := Open(&config.Config{Pages: []config.Page{c}}); err == nil || !strings.Contains(err.Error(), "its unencrypted key") {
 		t.Errorf("without the key: %v", err)
 	}
 }

@@ -214,12 +214,12 @@ func TestBadSecretsAreFoundAtTheStart(t *testing.T) {
 		"whsec_" + base64.StdEncoding.EncodeToString(make([]byte, 65)),
 		"whsk_" + base64.StdEncoding.EncodeToString(make([]byte, 33)), "whsk_%%"} {
 		c := config.Page{Name: "hook", Kind: "webhook", URL: "https://127.0.0.1:1", Secret: "file:" + write(t, "secret", []byte(text))}
-		if _, err := Open([]config.Page{c}); err == nil || !strings.Contains(err.Error(), "page channel hook: secret: ") {
+		if _, err := Open(&config.Config{Pages: []config.Page{c}}); err == nil || !strings.Contains(err.Error(), "page channel hook: secret: ") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
 	c := config.Page{Name: "hook", Kind: "webhook", URL: "https://127.0.0.1:1", Secret: "file:/nowhere/at/all"}
-	if _, err := Open([]config.Page{c, {Name: "log", Kind: "syslog", Server: "127.0.0.1:1", TLS: "tls", CA: c.Secret}}); err == nil ||
+	if _, err := Open(&config.Config{Pages: []config.Page{c, {Name: "log", Kind: "syslog", Server: "127.0.0.1:1", TLS: "tls", CA: c.Secret}}}); err == nil ||
 		!strings.Contains(err.Error(), "channel hook") || !strings.Contains(err.Error(), "channel log: ca") {
 		t.Errorf("not both channels are told: %v", err)
 	}

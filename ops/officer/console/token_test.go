@@ -32,7 +32,7 @@ func TestDeskNamesItsToken(t *testing.T) {
 	b.Group = b.startGroup()
 	s, key := b.session(b.Group, "L1"), &failingToken{Signer: b.XA.Officer("L1")}
 	node := b.Group.directory.Nodes[0]
-	client, err := desk.NewClient(key, []desk.Node{{Name: node.Name, Addr: node.Addr, Key: node.Key}})
+	client, err := desk.Dialer{}.NewClient(key, []desk.Node{{Name: node.Name, Addr: node.Addr, Key: node.Key}})
 	b.must(err)
 	s.Client.Close()
 	s.Client, s.Settings.Name = client, "hotline"

@@ -10,12 +10,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/deploy"
 	"example.org/hotline/ops/input/strict"
 )
 
@@ -179,10 +177,6 @@ func Default() *Config {
 		Log:       Log{Level: "info", Format: "text"},
 	}
 }
-
-// Example returns the commented example file. Keys without a default have example values, so the
-// file is valid as it is.
-func Example() ([]byte, error) { return slices.Clone(deploy.Config), nil }
 
 // Load returns the configuration in the file at path, checked and with defaults. Relative paths in
 // the file start at the file's directory. After an error the node must not start.

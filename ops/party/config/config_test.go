@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"example.org/hotline/ops/deploy"
 )
 
 const smallest = "party = \"XA\"\nnode = \"XA-1\"\ndocuments = \"documents\"\n[keys]\ndir = \"keys\"\n"
@@ -19,10 +21,7 @@ const smallest = "party = \"XA\"\nnode = \"XA-1\"\ndocuments = \"documents\"\n[k
 // TestExampleFileMeansTheDefaults: a commented key shows its default. The file gives the same
 // configuration with and without its comment signs.
 func TestExampleFileMeansTheDefaults(t *testing.T) {
-	example, err := Example()
-	if err != nil {
-		t.Fatal(err)
-	}
+	example := deploy.Config
 	want := Default()
 	want.Party, want.Node, want.Documents, want.Keys.Dir = "XA", "XA-1", "/etc/hotline/documents", "/etc/hotline/keys"
 	got, err := Parse(example)
@@ -39,10 +38,7 @@ func TestExampleFileMeansTheDefaults(t *testing.T) {
 // TestExampleFileExplainsEveryKey: the example file holds and explains each key, so an operator
 // needs no other text. Its lines fit 100 columns.
 func TestExampleFileExplainsEveryKey(t *testing.T) {
-	example, err := Example()
-	if err != nil {
-		t.Fatal(err)
-	}
+	example := deploy.Config
 	var shown map[string]any
 	if err := toml.Unmarshal(regexp.MustCompile(`(?m)^#   |^# (\w+ = )`).ReplaceAll(example, []byte("$1")), &shown); err != nil {
 		t.Fatal(err)
@@ -239,10 +235,7 @@ func TestLoadRefusesWhatIsNoConfiguration(t *testing.T) {
 
 // FuzzParse: no text makes the reader panic, and an accepted configuration keeps every rule.
 func FuzzParse(f *testing.F) {
-	example, err := Example()
-	if err != nil {
-		f.Fatal(err)
-	}
+	example := deploy.Config
 	f.Add(example)
 	f.Add([]byte(smallest))
 	f.Fuzz(func(t *testing.T, data []byte) {

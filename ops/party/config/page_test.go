@@ -7,15 +7,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"example.org/hotline/ops/deploy"
 )
 
 // TestExamplePagesWork: without its comment signs, the example file has one valid channel of each
 // kind.
 func TestExamplePagesWork(t *testing.T) {
-	example, err := Example()
-	if err != nil {
-		t.Fatal(err)
-	}
+	example := deploy.Config
 	c, err := Parse(regexp.MustCompile(`(?m)^#   `).ReplaceAll(example, nil))
 	if err != nil {
 		t.Fatal(err)

@@ -11,15 +11,13 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/deploy"
 	"example.org/hotline/ops/sensor"
 )
 
 // TestExampleSensorWorks: without its comment signs, the example file has one valid sensor.
 func TestExampleSensorWorks(t *testing.T) {
-	example, err := Example()
-	if err != nil {
-		t.Fatal(err)
-	}
+	example := deploy.Config
 	c, err := Parse(regexp.MustCompile(`(?m)^#   `).ReplaceAll(example, nil))
 	if err != nil {
 		t.Fatal(err)

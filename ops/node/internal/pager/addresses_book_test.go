@@ -21,7 +21,7 @@ func TestChangedAddressIsKeptByEveryNode(t *testing.T) {
 		for _, n := range w.Group(2) {
 			cfg := &config.Config{Data: t.TempDir(), Officers: []config.Officer{on("app", "old")},
 				Pages: []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: "http://127.0.0.1:0"}}}
-			channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
+			channels, err := page.Open(&config.Config{Pages: cfg.Pages, Officers: cfg.Officers})
 			nodetest.Must(t, err)
 			b, err := OpenAddressBook(AddressConfig{Node: cfg, Docs: n.Docs, Group: n.Group, Channels: channels, Log: nodetest.Log,
 				Replaced: func(channel, officer string) { replaced <- n.Name + " " + channel + " " + officer }})

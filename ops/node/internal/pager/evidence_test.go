@@ -16,11 +16,11 @@ import (
 
 // newTestPager returns a pager whose channels are never used. L1 has an address on the phone.
 func newTestPager(t *testing.T, now func() hotline.Time) *Pager {
-	channels, err := page.OpenWithOfficers([]config.Page{
+	channels, err := page.Open(&config.Config{Pages: []config.Page{
 		{Name: "phone", Kind: "http", Preset: "ntfy", URL: "http://127.0.0.1:0"},
 		{Name: "team", Kind: "alertmanager", URL: "http://127.0.0.1:0"},
 		{Name: "log", Kind: "syslog", Server: "127.0.0.1:0", TLS: "none"},
-	}, []config.Officer{{Name: "L1", Addresses: map[string]string{"phone": "l1"}}})
+	}, Officers: []config.Officer{{Name: "L1", Addresses: map[string]string{"phone": "l1"}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

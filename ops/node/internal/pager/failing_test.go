@@ -37,7 +37,7 @@ func TestRefusedAddressOutlastsOtherSuccesses(t *testing.T) {
 		if pg != nil {
 			pg.Save(ended)
 		}
-		channels, err := page.OpenWithOfficers(settings, officers)
+		channels, err := page.Open(&config.Config{Pages: settings, Officers: officers})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -45,7 +45,7 @@ func TestFailureIsLoggedUnlessAnotherNodeReachedTheOfficer(t *testing.T) {
 			nodes[1].Answer(otherNode{asFollower: c.other}.answer)
 			pg, _ := pagerAt(t, nodes[0])
 			var err error // the officer has no address, so the page fails at once
-			pg.Channels, err = page.Open([]config.Page{{Name: "phone", Kind: "http", Preset: "ntfy", URL: "http://127.0.0.1:0"}})
+			pg.Channels, err = page.Open(&config.Config{Pages: []config.Page{{Name: "phone", Kind: "http", Preset: "ntfy", URL: "http://127.0.0.1:0"}}})
 			nodetest.Must(t, err)
 			var logged errorCount
 			pg.Log = slog.New(slog.NewTextHandler(&logged, nil))

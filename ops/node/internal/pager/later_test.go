@@ -65,9 +65,7 @@ func inOutage(t *testing.T, nodes int, phone, spare behaviour, test func(*testin
 				Headers: map[string]string{"Content-Type": "text/plain"}}
 		}
 		var err error
-		o.Channels, err = page.OpenWithOfficers(
-			[]config.Page{channel("phone", "http://127.0.0.1:0/{address}"), channel("spare", "http://127.0.0.2:0/")},
-			[]config.Officer{{Name: "XA-L1", Addresses: map[string]string{"phone": "l1"}}})
+		o.Channels, err = page.Open(&config.Config{Pages: []config.Page{channel("phone", "http://127.0.0.1:0/{address}"), channel("spare", "http://127.0.0.2:0/")}, Officers: []config.Officer{{Name: "XA-L1", Addresses: map[string]string{"phone": "l1"}}}})
 		nodetest.Must(t, err)
 		o.Channels.DialWith(o.dial)
 		listed := o.Officers

@@ -42,9 +42,8 @@ func TestPassedTestEndsThePauseOfANumber(t *testing.T) {
 			}
 		}
 	})
-	channels, err := page.OpenWithOfficers([]config.Page{{Name: "phone", Kind: "sip", Transport: "udp",
-		Server: exchange.LocalAddr().String(), Timeout: config.Duration{Duration: time.Minute}}},
-		[]config.Officer{{Name: "XA-O1", Addresses: map[string]string{"phone": "1"}}})
+	channels, err := page.Open(&config.Config{Pages: []config.Page{{Name: "phone", Kind: "sip", Transport: "udp",
+		Server: exchange.LocalAddr().String(), Timeout: config.Duration{Duration: time.Minute}}}, Officers: []config.Officer{{Name: "XA-O1", Addresses: map[string]string{"phone": "1"}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

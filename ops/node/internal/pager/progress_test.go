@@ -203,7 +203,7 @@ func TestReachOfANode(t *testing.T) {
 			t.Errorf("L1 %v, L2 %v; without an address: %v", pg.reachOf("L1"), pg.reachOf("L2"), r.Unaddressed)
 		}
 		var err error
-		pg.Channels, err = page.OpenWithOfficers([]config.Page{{Name: "log", Kind: "syslog", Server: "127.0.0.1:0", TLS: "none"}}, nil)
+		pg.Channels, err = page.Open(&config.Config{Pages: []config.Page{{Name: "log", Kind: "syslog", Server: "127.0.0.1:0", TLS: "none"}}})
 		nodetest.Must(t, err)
 		routes := pg.routesFor(&openPage{withoutSpares: true, Paging: ledger.Paging{Page: ledger.Effect{Targets: []string{"L1"}}}})
 		if pg.reachOf("L1") != informed || !slices.Equal(routes[0].Channels, []string{"log"}) {

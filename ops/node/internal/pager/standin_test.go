@@ -75,10 +75,10 @@ func wholeSeconds() hotline.Time { return nodetest.Now() / second * second }
 
 // pagerAt returns a pager of the node. XA-L1 has an address on the phone.
 func pagerAt(t *testing.T, n *nodetest.Node) (*Pager, *services) {
-	channels, err := page.OpenWithOfficers([]config.Page{
+	channels, err := page.Open(&config.Config{Pages: []config.Page{
 		{Name: "phone", Kind: "http", Preset: "ntfy", URL: "http://127.0.0.1:0"},
 		{Name: "team", Kind: "alertmanager", URL: "http://127.0.0.2:0"},
-	}, []config.Officer{{Name: "XA-L1", Addresses: map[string]string{"phone": "l1"}}})
+	}, Officers: []config.Officer{{Name: "XA-L1", Addresses: map[string]string{"phone": "l1"}}}})
 	nodetest.Must(t, err)
 	s := new(services)
 	channels.DialWith(s.dial)

@@ -24,7 +24,7 @@ func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { told <- struct{}{} }))
 	defer s.Close()
 	list := []config.Page{{Name: "am", Kind: "alertmanager", URL: s.URL, Timeout: config.Duration{Duration: time.Minute}}}
-	channels, err := page.Open(list)
+	channels, err := page.Open(&config.Config{Pages: list})
 	if err != nil {
 		t.Fatal(err)
 	}
