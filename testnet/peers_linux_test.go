@@ -309,7 +309,7 @@ func (g *greeter) Dial(ctx context.Context, n hotline.Node) (*quic.Conn, error) 
 		link.QUICConfig())
 }
 
-func (g *greeter) Deliver(context.Context, hotline.Party, string, *link.Delivery) *link.Answer {
+func (g *greeter) Deliver(context.Context, hotline.Party, string, *hotline.Delivery) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/home"
 )
 
 // automatic makes an automatic alert of XA, the assessment in it, and the view that a node of XB
@@ -79,7 +79,7 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	if f := got.Body.Facts; f.Nature != "attack" || f.Relation != "origin" || f.State != "ongoing" ||
 		!strings.HasPrefix(got.Body.Note, "Two pumps") ||
 		len(got.Body.Assessment) != 2*len(assessment.Raw) || got.Carries.ID != assessment.ID.String() ||
-		got.Carries.Signatures != words.Verified {
+		got.Carries.Signatures != home.Verified {
 		t.Errorf("%+v", got)
 	}
 }

@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/testnet/network"
 )
 
@@ -86,10 +87,10 @@ func cautioned(ts *testscript.TestScript, refused bool, args []string) {
 	if err := ts.Exec("hotline", append(args[1:], "--json")...); (err != nil) != refused {
 		ts.Fatalf("the command ends with %v", err)
 	}
-	var result struct{ Cautions []officer.Caution }
+	var result struct{ Cautions []review.Caution }
 	if refused { // its result is the error
 		for _, m := range shown {
-			result.Cautions = append(result.Cautions, officer.Caution{Text: html.UnescapeString(m[2])})
+			result.Cautions = append(result.Cautions, review.Caution{Text: html.UnescapeString(m[2])})
 		}
 	} else {
 		ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &result))

@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -160,7 +160,7 @@ func TestSameCommandGoesOn(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if err := s.PrepareRelease(d).Sign(t.Context(), officer.Consent{}); err != nil {
+				if err := s.PrepareRelease(d).Sign(t.Context(), review.Consent{}); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -252,7 +252,7 @@ func TestOneReleaseReachesEveryParty(t *testing.T) {
 	if n := len(d.Whole().Header.To); n != 59 {
 		t.Errorf("the releaser reads %d addressees", n)
 	}
-	if err := s.PrepareRelease(d).Sign(t.Context(), officer.Consent{}); err != nil {
+	if err := s.PrepareRelease(d).Sign(t.Context(), review.Consent{}); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)

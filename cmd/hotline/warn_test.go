@@ -16,6 +16,8 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
 	"example.org/hotline/testnet/quick"
@@ -35,7 +37,7 @@ func TestUnreadableContentLogsADetection(t *testing.T) {
 		{"--text", "A sensor says \x1b[31mred."},
 		{"--text", "A sensor says \xff."},
 		{"--text", strings.Repeat("x", 2*hotline.MaxStatement)},
-		{"--observations", strings.Repeat(row, 2*officer.MaxRowsText/len(row))},
+		{"--observations", strings.Repeat(row, 2*guide.MaxRowsText/len(row))},
 	} {
 		args := strings.Fields("warn --yes --json --to XB --answer yes,yes,yes,yes --nature attack --category other " +
 			"--relation origin --state ongoing " + x.option + " -")
@@ -104,7 +106,7 @@ func runWarning(ctx context.Context, s *officer.Session, given form.Answers) (*o
 	}
 	w, err := s.Composer().PlanWarning(ctx, "", given)
 	if err == nil {
-		err = w.Sign(ctx, officer.Consent{})
+		err = w.Sign(ctx, review.Consent{})
 	}
 	return w, err
 }
@@ -176,7 +178,7 @@ func TestWarningResumesAfterEachStep(t *testing.T) {
 	must(t, err)
 	_, err = runWarning(ctx, s, given)
 	must(t, err)
-	if err := stale.Sign(ctx, officer.Consent{}); err == nil {
+	if err := stale.Sign(ctx, review.Consent{}); err == nil {
 		t.Error("an overtaken plan was signed")
 	}
 	check("overtaken", given)

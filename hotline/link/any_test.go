@@ -52,11 +52,11 @@ func TestFlashPassesADeadNode(t *testing.T) {
 func TestQuestionForAnyNodePassesADeadNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, alive := pairWithDeadNode(t)
-		alive.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+		alive.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
 			return &Answer{Receipt: []byte("of the second")}
 		})
 		begun := time.Now()
-		q := &Question{Deliver: &Delivery{Statement: []byte{1}, Sender: []byte{1}, Tender: []byte{1}}}
+		q := &Question{Deliver: &hotline.Delivery{Statement: []byte{1}, Sender: []byte{1}, Tender: []byte{1}}}
 		r, path, err := a.line.AskAny(t.Context(), "XB", 0, false, q)
 		if err != nil || string(r.Receipt) != "of the second" || path != 1 {
 			t.Fatalf("%+v by path %d, %v", r, path, err)

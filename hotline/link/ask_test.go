@@ -64,7 +64,7 @@ func TestDetoursFollowSilence(t *testing.T) {
 			}
 			return ways, nil
 		}
-		b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+		b.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
 			asked.Add(1)
 			time.Sleep(slowAnswer - time.Second)
 			return &Answer{Receipt: []byte("receipt")}

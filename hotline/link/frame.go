@@ -72,10 +72,6 @@ type HeadProof struct {
 	Receipt []byte   `cbor:"2,keyasint"` // a receipt of at most hotline.MaxReceipt bytes
 }
 
-// Delivery holds a statement with the sender's log entry and tender for it. This package treats all
-// three as opaque bytes.
-type Delivery = hotline.Delivery
-
 // Answer is the one message from the answering side of a stream. The answer is unsigned: only its
 // receipt proves anything. An empty Code means acceptance.
 type Answer struct {

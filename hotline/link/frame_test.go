@@ -45,7 +45,7 @@ func drawQuestion(t *rapid.T) *Question {
 		q.Checkpoint = bytesUpTo(MaxCheckpoint).Draw(t, "checkpoint")
 		return q
 	case 2:
-		q.Deliver = &Delivery{Statement: bytesUpTo(hotline.MaxStatement).Draw(t, "statement"),
+		q.Deliver = &hotline.Delivery{Statement: bytesUpTo(hotline.MaxStatement).Draw(t, "statement"),
 			Sender: bytesUpTo(MaxSender).Draw(t, "sender"), Tender: bytesUpTo(hotline.MaxReceipt).Draw(t, "tender")}
 	default:
 		q.Document = bytesUpTo(hotline.MaxDocument).Draw(t, "document")
@@ -134,7 +134,7 @@ func TestSizeClasses(t *testing.T) {
 			t.Fatalf("one byte over class %d: %d bytes, %v", class, len(next), err)
 		}
 	}
-	largest := &Question{Flash: true, Deliver: &Delivery{Statement: make([]byte, hotline.MaxStatement),
+	largest := &Question{Flash: true, Deliver: &hotline.Delivery{Statement: make([]byte, hotline.MaxStatement),
 		Sender: make([]byte, MaxSender), Tender: make([]byte, hotline.MaxReceipt)}}
 	if frame, err := EncodeQuestion(largest); err != nil || len(frame) != hotline.MaxFrame {
 		t.Fatalf("the largest delivery: %d bytes, %v", len(frame), err)
@@ -177,7 +177,7 @@ func TestOneFramePerContent(t *testing.T) {
 // Promise: after one flipped bit a frame is refused, or decodes to a question with another value.
 // It never decodes to the same question.
 func TestFlippedBitNeverHides(t *testing.T) {
-	q := &Question{Version: hotline.Protocol, Deliver: &Delivery{Statement: []byte("s"), Sender: []byte("e"), Tender: []byte("t")}}
+	q := &Question{Version: hotline.Protocol, Deliver: &hotline.Delivery{Statement: []byte("s"), Sender: []byte("e"), Tender: []byte("t")}}
 	frame, err := EncodeQuestion(q)
 	if err != nil {
 		t.Fatal(err)
@@ -204,7 +204,7 @@ func TestBoundsOfMessages(t *testing.T) {
 		return &Question{Hello: h}
 	}
 	deliver := func(s, e, r int) *Question {
-		return &Question{Deliver: &Delivery{Statement: make([]byte, s), Sender: make([]byte, e), Tender: make([]byte, r)}}
+		return &Question{Deliver: &hotline.Delivery{Statement: make([]byte, s), Sender: make([]byte, e), Tender: make([]byte, r)}}
 	}
 	for name, c := range map[string]struct {
 		q    *Question

@@ -83,7 +83,7 @@ func TestQuestionIsKeptBackFromTheNextConnection(t *testing.T) {
 			}
 			return nil
 		}
-		b.onDeliver(func(ctx context.Context, _ hotline.Party, _ *Delivery) *Answer {
+		b.onDeliver(func(ctx context.Context, _ hotline.Party, _ *hotline.Delivery) *Answer {
 			arrived.Add(1)
 			<-ctx.Done()
 			return nil

@@ -29,7 +29,7 @@ type Peer struct {
 // block, because Close waits for them. A nil answer is sent as CodeInternal.
 type Host interface {
 	// Deliver handles a statement received from a peer's node. The statement is not yet verified.
-	Deliver(ctx context.Context, from hotline.Party, node string, d *Delivery) *Answer
+	Deliver(ctx context.Context, from hotline.Party, node string, d *hotline.Delivery) *Answer
 	// Document handles a received convention version or directory, which is not yet verified.
 	Document(ctx context.Context, from hotline.Party, raw []byte) *Answer
 	// Hello answers a peer's hello. The connection's key authenticates from and node, but not the

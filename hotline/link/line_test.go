@@ -33,7 +33,7 @@ func pair(t testing.TB) (a, b *station) {
 // returns with that party's clock.
 func TestDeliveryAndAnswer(t *testing.T) {
 	a, b := pair(t)
-	b.onDeliver(func(_ context.Context, from hotline.Party, d *Delivery) *Answer {
+	b.onDeliver(func(_ context.Context, from hotline.Party, d *hotline.Delivery) *Answer {
 		return &Answer{Receipt: []byte(fmt.Sprintf("%s %s %s %s", from, d.Statement, d.Sender, d.Tender))}
 	})
 	got, err := a.line.Ask(t.Context(), "XB", 0, true, delivery("one"))
@@ -66,7 +66,9 @@ func TestDeliveryAndAnswer(t *testing.T) {
 // hotline.LinkStreams exchanges.
 func TestManyExchangesOnOneConnection(t *testing.T) {
 	a, b := pair(t)
-	b.onDeliver(func(_ context.Context, _ hotline.Party, d *Delivery) *Answer { return &Answer{Receipt: d.Statement} })
+	b.onDeliver(func(_ context.Context, _ hotline.Party, d *hotline.Delivery) *Answer {
+		return &Answer{Receipt: d.Statement}
+	})
 	conn := a.conn(b.node)
 	for i := range 2 * hotline.LinkStreams {
 		text := fmt.Sprint("statement ", i)
@@ -244,7 +246,7 @@ func TestGivenUpQuestionFreesItsPlaces(t *testing.T) {
 	a, b := pair(t)
 	stopped := make(chan struct{}, 1)
 	began := make(chan struct{}, 1)
-	b.onDeliver(func(ctx context.Context, _ hotline.Party, d *Delivery) *Answer {
+	b.onDeliver(func(ctx context.Context, _ hotline.Party, d *hotline.Delivery) *Answer {
 		if string(d.Statement) == "stuck" {
 			began <- struct{}{}
 			<-ctx.Done()
@@ -272,14 +274,14 @@ func TestGivenUpQuestionFreesItsPlaces(t *testing.T) {
 // once.
 func TestOwnFaultyAnswerBecomesInternal(t *testing.T) {
 	a, b := pair(t)
-	b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+	b.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
 		return &Answer{Receipt: bytes.Repeat([]byte{1}, hotline.MaxReceipt+1)}
 	})
 	got, err := a.line.Ask(t.Context(), "XB", 0, false, delivery("x"))
 	if err != nil || got.Code != hotline.CodeInternal {
 		t.Fatalf("answer over its bound: %+v, %v", got, err)
 	}
-	b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer { return nil })
+	b.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer { return nil })
 	got, err = a.line.Ask(t.Context(), "XB", 0, false, delivery("x"))
 	if err != nil || got.Code != hotline.CodeInternal {
 		t.Fatalf("no answer: %+v, %v", got, err)
@@ -409,7 +411,7 @@ func TestFlashPassesWhenAllOtherPlacesAreTaken(t *testing.T) {
 	a, b := pair(t)
 	release := make(chan struct{})
 	working := make(chan struct{}, hotline.LinkInFlight)
-	b.onDeliver(func(_ context.Context, _ hotline.Party, d *Delivery) *Answer {
+	b.onDeliver(func(_ context.Context, _ hotline.Party, d *hotline.Delivery) *Answer {
 		if string(d.Statement) == "slow" {
 			working <- struct{}{}
 			<-release

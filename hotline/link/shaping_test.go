@@ -87,7 +87,7 @@ func (l *longLine) connect(t *testing.T) *lineUser {
 	}
 	u := &lineUser{a: newStationOn(t, "XA", "XA-1", socket(1), 1), b: newStationOn(t, "XB", "XB-1", socket(2), 1),
 		arrived: make(chan time.Time, 1)}
-	u.b.onDeliver(func(_ context.Context, _ hotline.Party, d *Delivery) *Answer {
+	u.b.onDeliver(func(_ context.Context, _ hotline.Party, d *hotline.Delivery) *Answer {
 		if d.Statement[0] == 'F' {
 			u.arrived <- time.Now()
 		}
@@ -271,7 +271,7 @@ func TestStatementsHoldAConnectionOnItsPath(t *testing.T) {
 				}
 			}
 		}
-		u.b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+		u.b.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
 			time.Sleep(slowAnswer - time.Second)
 			expectIdle("before the answer", 0)
 			return &Answer{Receipt: []byte("receipt")}

@@ -86,7 +86,7 @@ type station struct {
 	greeted map[hotline.Party]*Answer
 	trip    time.Duration // of the newest hello
 	reading time.Duration // time that Greeting takes
-	deliver func(ctx context.Context, from hotline.Party, d *Delivery) *Answer
+	deliver func(ctx context.Context, from hotline.Party, d *hotline.Delivery) *Answer
 	serve   func(*quic.Conn) // replaces the Line, if set before the first dial
 	mute    chan struct{}    // if set, hellos wait until it is closed
 	process [16]byte         // of its hellos
@@ -121,7 +121,9 @@ func newStationOn(t testing.TB, party hotline.Party, name string, socket net.Pac
 	s := &station{t: t, party: party, socket: socket, bell: newBell(), pins: map[keys.Public]Peer{}, up: map[hotline.Party]map[int]bool{},
 		counts: map[string]int{}, hellos: map[hotline.Party]int{}, greeted: map[hotline.Party]*Answer{},
 		dials: map[string]int{}, last: map[string]*quic.Conn{}}
-	s.deliver = func(context.Context, hotline.Party, *Delivery) *Answer { return &Answer{Receipt: []byte("receipt")} }
+	s.deliver = func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
+		return &Answer{Receipt: []byte("receipt")}
+	}
 	if s.cert, err = key.Certificate(); err != nil {
 		t.Fatal(err)
 	}
@@ -296,14 +298,14 @@ func (s *station) conn(n hotline.Node) *quic.Conn {
 	return s.last[n.Name]
 }
 
-func (s *station) onDeliver(f func(ctx context.Context, from hotline.Party, d *Delivery) *Answer) {
+func (s *station) onDeliver(f func(ctx context.Context, from hotline.Party, d *hotline.Delivery) *Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.deliver = f
 }
 
 // Deliver and the methods below make station a Host.
-func (s *station) Deliver(ctx context.Context, from hotline.Party, _ string, d *Delivery) *Answer {
+func (s *station) Deliver(ctx context.Context, from hotline.Party, _ string, d *hotline.Delivery) *Answer {
 	s.mu.Lock()
 	f := s.deliver
 	s.mu.Unlock()
@@ -364,7 +366,7 @@ func (s *station) answered(to hotline.Party, _ string, a *Answer, roundTrip time
 }
 
 func delivery(text string) *Question {
-	return &Question{Deliver: &Delivery{Statement: []byte(text), Sender: []byte("sender"), Tender: []byte("tender")}}
+	return &Question{Deliver: &hotline.Delivery{Statement: []byte(text), Sender: []byte("sender"), Tender: []byte("tender")}}
 }
 
 func mustReceipt(t testing.TB, s *station, to hotline.Party, text string, want string) {

@@ -206,7 +206,7 @@ func TestStuckPeerIsSilent(t *testing.T) {
 		b.mu.Lock()
 		b.mute = mute
 		b.mu.Unlock()
-		b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer { <-mute; return nil })
+		b.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer { <-mute; return nil })
 		time.Sleep(2*HelloInterval + 2*hotline.LinkExchange)
 		if n := a.line.Status()[0].Nodes[0]; n.State != StateSilent {
 			t.Fatalf("status %+v", n)
@@ -466,7 +466,7 @@ func TestEverythingArrivesWhenANodeIsLost(t *testing.T) {
 		b2 := newStationOn(t, "XB", "XB-2", simConn(nets[1], 3), 1)
 		got := make(chan string, 10_000)
 		for _, b := range []*station{b1, b2} {
-			b.onDeliver(func(_ context.Context, _ hotline.Party, d *Delivery) *Answer {
+			b.onDeliver(func(_ context.Context, _ hotline.Party, d *hotline.Delivery) *Answer {
 				got <- string(d.Statement)
 				if len(got) > 150 && b == b1 {
 					nets[0].cut.Store(true) // this answer and all later ones are lost
@@ -509,7 +509,7 @@ func TestStuckNodeTakesNoPlaceFromAnother(t *testing.T) {
 		a := newStationOn(t, "XA", "XA-1", simConn(r, 1), 1)
 		b1 := newStationOn(t, "XB", "XB-1", simConn(r, 2), 1)
 		b2 := newStationOn(t, "XB", "XB-2", simConn(r, 3), 1)
-		b1.onDeliver(func(ctx context.Context, _ hotline.Party, _ *Delivery) *Answer { <-ctx.Done(); return nil })
+		b1.onDeliver(func(ctx context.Context, _ hotline.Party, _ *hotline.Delivery) *Answer { <-ctx.Done(); return nil })
 		b1.peer(a)
 		b2.peer(a)
 		a.peer(b1, b2)
@@ -578,11 +578,11 @@ func TestFlashReceiptPassesRoutine(t *testing.T) {
 		a.awaitUp(t, "XB", 0, true)
 		b.awaitUp(t, "XA", 0, true)
 		var routine atomic.Int64
-		a.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+		a.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
 			routine.Add(1)
 			return &Answer{Receipt: []byte("receipt")}
 		})
-		b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+		b.onDeliver(func(context.Context, hotline.Party, *hotline.Delivery) *Answer {
 			return &Answer{Receipt: make([]byte, hotline.MaxReceipt)}
 		})
 		var beside sync.WaitGroup

@@ -23,7 +23,7 @@ func TestOvertakingConnectionIsAskedFirst(t *testing.T) {
 		}
 		dialled := first()
 		var asked atomic.Bool
-		b.onDeliver(func(ctx context.Context, _ hotline.Party, _ *Delivery) *Answer {
+		b.onDeliver(func(ctx context.Context, _ hotline.Party, _ *hotline.Delivery) *Answer {
 			if !asked.Swap(true) {
 				<-ctx.Done()
 			}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -70,7 +71,7 @@ func (c *Client) submitDetection(ctx context.Context, d *Detection) (*words.Sent
 	if err != nil {
 		return nil, err
 	}
-	if err := act.Sign(ctx, officer.Consent{}); err != nil {
+	if err := act.Sign(ctx, review.Consent{}); err != nil {
 		return nil, err
 	}
 	return act.Sent(), nil

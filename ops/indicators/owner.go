@@ -147,7 +147,7 @@ func canonical(x listed) listed {
 // withoutTargets returns a value as a desk passes it on to others than the victim.
 func withoutTargets(x listed) listed {
 	x.row.Target = ""
-	x.indicator = ReplaceAddresses(x.indicator, "[target]", func(netip.Addr) bool { return true })
+	x.indicator = ipaddr.Replace(x.indicator, "[target]", func(netip.Addr) bool { return true })
 	return canonical(x)
 }
 

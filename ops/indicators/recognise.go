@@ -39,9 +39,6 @@ const (
 	payloadDelivery = "Payload delivery"
 )
 
-// Refang returns text with its defanged addresses, names and URLs in their usual form.
-func Refang(text string) string { return ipaddr.Refang(text) }
-
 var (
 	// listItem matches the first item of a list: an optional label, a value, an optional remark.
 	listItem = lazy.Regexp(`(?i)^(?:(md5|sha-?(?:1|256|512)|hash|ip(?:v[46])?|url|domain|host(?:name)?|` +

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"testing"
 
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -24,7 +25,7 @@ func TestReplaceAddresses(t *testing.T) {
 		"[2001:DB8:0::9]:443 2001:db8::90":     "[X]:443 2001:db8::90",
 		"at 03:31:07 2001[:]db8[:][:]9":        "at 03:31:07 X",
 	} {
-		if got := ReplaceAddresses(text, "X", hide); got != want {
+		if got := ipaddr.Replace(text, "X", hide); got != want {
 			t.Errorf("%q: %q", text, got)
 		}
 	}

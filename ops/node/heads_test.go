@@ -335,7 +335,7 @@ func TestPeersDoNotHearOfASetBackLog(t *testing.T) {
 		for name, answer := range map[string]*link.Answer{
 			"document": a.nodes[0].Document(t.Context(), "XB", b.SignDirectory(page)),
 			"statement": a.nodes[0].Deliver(t.Context(), "XB", "XB-1",
-				&link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}),
+				&hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}),
 		} {
 			if answer.Code != hotline.CodeBusy || strings.Contains(answer.Text, "XB") {
 				t.Errorf("%s: a peer is answered %q, %q", name, answer.Code, answer.Text)

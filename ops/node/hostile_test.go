@@ -48,7 +48,7 @@ func (s *scriptedPeer) Checkpoint(_ context.Context, _ hotline.Party, raw []byte
 	return &link.Answer{Cosignature: s.cosign(raw)}
 }
 
-func (s *scriptedPeer) Deliver(_ context.Context, _ hotline.Party, _ string, d *link.Delivery) *link.Answer {
+func (s *scriptedPeer) Deliver(_ context.Context, _ hotline.Party, _ string, d *hotline.Delivery) *link.Answer {
 	st, err := hotline.Parse(d.Statement)
 	if err != nil {
 		return &link.Answer{Code: hotline.CodeMalformed}
@@ -126,12 +126,12 @@ func startScriptedPeerOfGroup(t *testing.T, size int, change func(a, b *party)) 
 }
 
 // deliverRaw sends a delivery and returns the answer.
-func (s *scriptedPeer) deliverRaw(t *testing.T, d *link.Delivery) *link.Answer {
+func (s *scriptedPeer) deliverRaw(t *testing.T, d *hotline.Delivery) *link.Answer {
 	t.Helper()
 	return s.deliverByPath(t, 0, d)
 }
 
-func (s *scriptedPeer) deliverByPath(t *testing.T, path int, d *link.Delivery) *link.Answer {
+func (s *scriptedPeer) deliverByPath(t *testing.T, path int, d *hotline.Delivery) *link.Answer {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
@@ -162,8 +162,8 @@ func (s *scriptedPeer) send(t *testing.T, st *hotline.Statement) *link.Answer {
 	return s.deliverRaw(t, delivery(s.enter(st, now())))
 }
 
-func delivery(d *hotlinetest.Delivery) *link.Delivery {
-	return &link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}
+func delivery(d *hotlinetest.Delivery) *hotline.Delivery {
+	return &hotline.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}
 }
 
 // deliverValid delivers a valid statement and requires a receipt: earlier refusals must not delay
@@ -182,7 +182,7 @@ func TestHostileDeliveryIsRefused(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		w, s := startScriptedPeer(t, nil)
 		text := func(o ...hotlinetest.Option) *hotline.Statement { return s.Text(now(), "XA", "words", o...) }
-		tampered := func(change func(d *link.Delivery)) *link.Delivery {
+		tampered := func(change func(d *hotline.Delivery)) *hotline.Delivery {
 			d := delivery(s.enter(text(), now()))
 			// This wastes a sequence number, and the receiver's window must tolerate the gap.
 			d.Statement = slices.Clone(d.Statement)
@@ -196,17 +196,17 @@ func TestHostileDeliveryIsRefused(t *testing.T) {
 		cases := []struct {
 			name string
 			code hotline.Code
-			d    *link.Delivery
+			d    *hotline.Delivery
 		}{
-			{"random bytes", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = bytes.Repeat([]byte{0x5a, 0xc3}, 300) })},
-			{"truncated", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = d.Statement[:len(d.Statement)/2] })},
-			{"trailing bytes", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = append(d.Statement, 0) })},
-			{"deep nesting", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = bytes.Repeat([]byte{0x81}, 4000) })},
-			{"mutilated signature", hotline.CodeBadSignature, tampered(func(d *link.Delivery) { d.Statement[len(d.Statement)-1] ^= 1 })},
+			{"random bytes", hotline.CodeMalformed, tampered(func(d *hotline.Delivery) { d.Statement = bytes.Repeat([]byte{0x5a, 0xc3}, 300) })},
+			{"truncated", hotline.CodeMalformed, tampered(func(d *hotline.Delivery) { d.Statement = d.Statement[:len(d.Statement)/2] })},
+			{"trailing bytes", hotline.CodeMalformed, tampered(func(d *hotline.Delivery) { d.Statement = append(d.Statement, 0) })},
+			{"deep nesting", hotline.CodeMalformed, tampered(func(d *hotline.Delivery) { d.Statement = bytes.Repeat([]byte{0x81}, 4000) })},
+			{"mutilated signature", hotline.CodeBadSignature, tampered(func(d *hotline.Delivery) { d.Statement[len(d.Statement)-1] ^= 1 })},
 			{"wrong addressee", hotline.CodeWrongAddressee, delivery(s.enter(s.Text(now(), "XC", "words"), now()))},
 			{"another convention", hotline.CodeConvention, delivery(foreign)},
-			{"tender of another statement", hotline.CodeTender, tampered(func(d *link.Delivery) { d.Statement = stolen.Raw })},
-			{"mutilated tender", hotline.CodeTender, tampered(func(d *link.Delivery) { d.Tender = flip(d.Tender) })},
+			{"tender of another statement", hotline.CodeTender, tampered(func(d *hotline.Delivery) { d.Statement = stolen.Raw })},
+			{"mutilated tender", hotline.CodeTender, tampered(func(d *hotline.Delivery) { d.Tender = flip(d.Tender) })},
 		}
 		before := w.size(t)
 		for _, c := range cases {

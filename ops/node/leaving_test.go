@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/link"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -82,7 +81,7 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 		journal := hotlinetest.NewJournal(c.Party, now()) // a group that ignores the rules
 		d := journal.Send(text, now())
 		if got := a.nodes[0].Deliver(t.Context(), "XC", "XC-1",
-			&link.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
+			&hotline.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
 			t.Errorf("a text of who has left is answered %+v, want %s", got, hotline.CodeConvention)
 		}
 		if got := a.peers(t); !slices.Equal(got, []hotline.Party{"XB", "XC"}) {

@@ -37,7 +37,7 @@ type receiver struct {
 // Refusals are counted under metricLabel, which is the connected party or "envelope": an envelope
 // does not authenticate its sender.
 func (rv *receiver) handleDelivery(ctx context.Context, from hotline.Party, metricLabel string,
-	d *link.Delivery) *link.Answer {
+	d *hotline.Delivery) *link.Answer {
 	c := newReceiveCommand(d)
 	st, err := c.ParseStatement()
 	if err != nil {
@@ -142,7 +142,7 @@ func (rv *receiver) missingDocumentReply(from hotline.Party, c *ledger.Command, 
 }
 
 // newReceiveCommand returns the ledger command that logs a delivery.
-func newReceiveCommand(d *link.Delivery) *ledger.Command {
+func newReceiveCommand(d *hotline.Delivery) *ledger.Command {
 	return &ledger.Command{Type: ledger.Receive, Statement: d.Statement, Sender: d.Sender, Tender: d.Tender}
 }
 
@@ -180,7 +180,7 @@ func (rv *receiver) receiptReply(i uint64) *group.Reply {
 
 // answerIdenticalDeliveryLocally answers an identical repeat of an accepted statement from this
 // node's log, without asking the leader. It returns nil for any other delivery.
-func (rv *receiver) answerIdenticalDeliveryLocally(id hotline.ID, d *link.Delivery) *group.Reply {
+func (rv *receiver) answerIdenticalDeliveryLocally(id hotline.ID, d *hotline.Delivery) *group.Reply {
 	i, ok, known := rv.store.Find(id)
 	if !ok || !known {
 		return nil

@@ -144,7 +144,7 @@ func (n *Node) Document(ctx context.Context, from hotline.Party, raw []byte) *li
 }
 
 // Deliver commits a peer's statement and answers with the receipt. It implements link.Host.
-func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *link.Delivery) *link.Answer {
+func (n *Node) Deliver(ctx context.Context, from hotline.Party, _ string, d *hotline.Delivery) *link.Answer {
 	return n.peers.receiver.handleDelivery(ctx, from, string(from), d)
 }
 

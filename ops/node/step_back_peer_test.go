@@ -51,7 +51,7 @@ func (p *hostilePeer) Greeting(ctx context.Context, to hotline.Party) *link.Hell
 	return h
 }
 
-func (p *hostilePeer) Deliver(ctx context.Context, from hotline.Party, name string, d *link.Delivery) *link.Answer {
+func (p *hostilePeer) Deliver(ctx context.Context, from hotline.Party, name string, d *hotline.Delivery) *link.Answer {
 	if p.relents.Load() {
 		return p.scriptedPeer.Deliver(ctx, from, name, d)
 	}

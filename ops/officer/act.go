@@ -46,7 +46,7 @@ type Act struct {
 	made    time.Time
 
 	reviewing sync.Mutex // a review adds to what the messages know
-	review    atomic.Pointer[SigningReview]
+	review    atomic.Pointer[review.Review]
 	signing   sync.Mutex
 	tried     bool // a part has been signed, so our group may have it
 }
@@ -68,25 +68,11 @@ type Part struct {
 
 // steps is what differs between the kinds of act.
 type steps interface {
-	review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error)
+	review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error)
 	// sign signs and sends the parts that are not sent yet. r is the act's newest review.
-	sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error
+	sign(ctx context.Context, a *Act, r *review.Review, given review.Consent) error
 	expires(tried bool) bool
 }
-
-type (
-	// SigningReview is all that an officer must be shown before a signature, besides the
-	// statements: their readers, the cautions, and the addresses that need consent. A desk shows it
-	// and asks. It adds no caution of its own, so what a signer is told does not depend on where
-	// they sit.
-	SigningReview = review.Review
-	// Caution is one thing that a signer must read, with a code for programs.
-	Caution = review.Caution
-	// CautionCode names a kind of caution.
-	CautionCode = review.Code
-	// Consent is what a signer has agreed to. Its zero value passes no doubt.
-	Consent = review.Consent
-)
 
 // Doubts returns the codes of the cautions that can stop an act.
 func Doubts() []string { return hotline.Strings(review.Doubts) }
@@ -112,7 +98,7 @@ func (s *Session) newAct(kind steps, parts ...*Part) *Act {
 }
 
 // Review returns what the signer must see, as things are now, in the language of p.
-func (a *Act) Review(ctx context.Context, p *words.Formatter) (*SigningReview, error) {
+func (a *Act) Review(ctx context.Context, p *words.Formatter) (*review.Review, error) {
 	a.reviewing.Lock()
 	defer a.reviewing.Unlock()
 	r, err := a.steps.review(ctx, a, p)
@@ -126,7 +112,7 @@ func (a *Act) Review(ctx context.Context, p *words.Formatter) (*SigningReview, e
 // not pass. If a person has read a review, it first looks for news since then.
 //
 // After an error some parts may have been sent; see [Part].
-func (a *Act) Sign(ctx context.Context, given Consent) error {
+func (a *Act) Sign(ctx context.Context, given review.Consent) error {
 	a.signing.Lock()
 	defer a.signing.Unlock()
 	if a.steps.expires(a.tried) {
@@ -155,7 +141,7 @@ func (a *Act) Sign(ctx context.Context, given Consent) error {
 
 // checkForNews fails if a colleague has reported the same event while the officer read shown, or a
 // victim has reported more traffic. It also fails if the question of a position has closed.
-func (a *Act) checkForNews(ctx context.Context, shown *SigningReview) error {
+func (a *Act) checkForNews(ctx context.Context, shown *review.Review) error {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	c := a.session.Composer()

@@ -57,7 +57,7 @@ type ownList struct {
 	bodies []hotline.Body
 }
 
-func (x ownList) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
+func (x ownList) review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error) {
 	r, err := x.newStatements.review(ctx, a, p)
 	if err != nil {
 		return nil, err

@@ -35,9 +35,9 @@ type release struct{}
 func (release) expires(tried bool) bool { return !tried }
 
 // review begins at the end, so that the review of a request has the rows of its list.
-func (release) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
+func (release) review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error) {
 	c := a.session.Composer()
-	each := make([]*SigningReview, len(a.Parts))
+	each := make([]*review.Review, len(a.Parts))
 	listed := map[hotline.ID][]hotline.TrafficRow{}
 	for n, part := range slices.Backward(a.Parts) {
 		d := part.Draft
@@ -49,7 +49,7 @@ func (release) review(ctx context.Context, a *Act, p *words.Formatter) (*Signing
 	return review.Concat(&c.Profile, each), nil
 }
 
-func (release) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+func (release) sign(ctx context.Context, a *Act, r *review.Review, given review.Consent) error {
 	var waiting []*Part
 	for n, part := range a.Parts {
 		if part.Sent != nil || part.Skipped {
@@ -73,7 +73,7 @@ func (release) sign(ctx context.Context, a *Act, r *SigningReview, given Consent
 // signAhead checks and signs the requests and lists among drafts before any is sent, because each
 // submission makes the desk forget what it has read. Reports are left for their turn, since a
 // correction may overtake them.
-func (s *Signer) signAhead(ctx context.Context, parts []*Part, given Consent) {
+func (s *Signer) signAhead(ctx context.Context, parts []*Part, given review.Consent) {
 	mayGoAhead := func(p *Part) bool {
 		d := p.Draft
 		return p.Err == nil && (d.Statement.Header.Kind == hotline.KindInquiry && d.Further == nil || compose.IsDraftedList(d))
@@ -94,7 +94,7 @@ func (s *Signer) signAhead(ctx context.Context, parts []*Part, given Consent) {
 	}
 }
 
-func (s *Signer) releaseInOrder(ctx context.Context, parts []*Part, given Consent) {
+func (s *Signer) releaseInOrder(ctx context.Context, parts []*Part, given review.Consent) {
 	unsent := map[hotline.ID]error{}
 	var outage Outage
 	for _, lists := range []bool{false, true} {
@@ -116,7 +116,7 @@ func (s *Signer) releaseInOrder(ctx context.Context, parts []*Part, given Consen
 
 // release sends a draft with all its parts. The same release again, after a lost answer, gets the
 // log index of the statement.
-func (s *Signer) release(ctx context.Context, p *Part, given Consent) (err error) {
+func (s *Signer) release(ctx context.Context, p *Part, given review.Consent) (err error) {
 	d := p.Draft
 	if p.signed == nil {
 		if p.signed, err = s.countersign(ctx, d, given); err != nil {
@@ -154,7 +154,7 @@ func (s *Signer) explainRefusedRelease(d *history.Draft, err error) error {
 
 // countersign checks a draft once more, and signs it with all its parts. It refuses a draft that
 // was withdrawn while this officer read it, but not one that has left without an answer.
-func (s *Signer) countersign(ctx context.Context, d *history.Draft, given Consent) (signed [][]byte, err error) {
+func (s *Signer) countersign(ctx context.Context, d *history.Draft, given review.Consent) (signed [][]byte, err error) {
 	n := query.NeedsToSign(&d.Statement.Header, d.Body)
 	n.Status, n.Recent = false, nil // only cautions read these
 	s.Expect(ctx, n)
@@ -175,7 +175,7 @@ func (s *Signer) countersign(ctx context.Context, d *history.Draft, given Consen
 
 // ReviewDraft reviews a draft, with its further parts, for the officer who releases it. If the
 // release would be refused, a caution says why.
-func (s *Composer) ReviewDraft(ctx context.Context, p *words.Formatter, d *history.Draft) *SigningReview {
+func (s *Composer) ReviewDraft(ctx context.Context, p *words.Formatter, d *history.Draft) *review.Review {
 	m := messageOfDraft(d)
 	part := review.Part{Message: m, Header: d.Whole().Header}
 	for _, x := range append([]*history.Draft{d}, d.Further...) {

@@ -359,7 +359,7 @@ func (x *resend) findReleaser(h *hotline.Header, name string) (*hotline.Officer,
 	return x.log.Directory().OfficerByName(name), nil
 }
 
-func (x *resend) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
+func (x *resend) review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error) {
 	var parts []review.Part
 	for _, part := range a.Parts {
 		if u := part.Unsigned; u.Body != nil {
@@ -367,12 +367,12 @@ func (x *resend) review(ctx context.Context, a *Act, p *words.Formatter) (*Signi
 		}
 	}
 	if parts == nil {
-		return new(SigningReview), nil
+		return new(review.Review), nil
 	}
 	return reviewParts(ctx, &a.session.Composer().query, p, parts...), nil
 }
 
-func (x *resend) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+func (x *resend) sign(ctx context.Context, a *Act, r *review.Review, given review.Consent) error {
 	if !a.tried { // a colleague has the same alarm, and may have been faster
 		if err := x.checkStillLost(ctx); err != nil {
 			return err

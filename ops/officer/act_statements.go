@@ -67,12 +67,12 @@ func (s *Session) PrepareDetection(ctx context.Context, answers form.Answers, ti
 
 // ReviewOfEarlier takes the place of the review if the ticket of [Session.PrepareDetection] was
 // known. It says where the earlier detection is less urgent, or has a wider label.
-func (a *Act) ReviewOfEarlier(b *codebook.Book) *SigningReview {
+func (a *Act) ReviewOfEarlier(b *codebook.Book) *review.Review {
 	wanted, earlier := &a.Parts[0].Unsigned.Header, a.Sent().Statement
-	id, r := earlier.ID.Short(), new(SigningReview)
+	id, r := earlier.ID.Short(), new(review.Review)
 	say := func(signed, ignored fmt.Stringer, option string) {
 		text := b.Text("write.detected-before", "id", id, "old", signed.String(), "new", ignored.String())
-		r.Cautions = append(r.Cautions, Caution{Code: review.LeftOut, Text: text,
+		r.Cautions = append(r.Cautions, review.Caution{Code: review.LeftOut, Text: text,
 			Next: "tell an officer; hotline warn " + id + " --" + option + " gives it to the warning"})
 	}
 	if wanted.Precedence < earlier.Header.Precedence {
@@ -93,7 +93,7 @@ func (s *Session) PrepareList(ctx context.Context, sample *hotline.Statement, ro
 		return nil, err
 	}
 	a := s.newAct(newStatements{}, &Part{Unsigned: u})
-	a.review.Store(new(SigningReview)) // that of the sample covers the list
+	a.review.Store(new(review.Review)) // that of the sample covers the list
 	return a, nil
 }
 
@@ -108,7 +108,7 @@ func (s *Signer) Deliver(ctx context.Context, m *compose.Message) (*words.Sent, 
 }
 
 func (a *Act) signUnseen(ctx context.Context) (*words.Sent, error) {
-	if err := a.Sign(ctx, Consent{}); err != nil {
+	if err := a.Sign(ctx, review.Consent{}); err != nil {
 		return nil, err
 	}
 	return a.Sent(), nil
@@ -121,9 +121,9 @@ type newStatements struct {
 
 func (newStatements) expires(tried bool) bool { return !tried }
 
-func (newStatements) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
+func (newStatements) review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error) {
 	c := a.session.Composer()
-	var each []*SigningReview
+	var each []*review.Review
 	for _, part := range a.Parts {
 		r, err := c.reviewMessage(ctx, p, part.Message)
 		if err != nil {
@@ -137,7 +137,7 @@ func (newStatements) review(ctx context.Context, a *Act, p *words.Formatter) (*S
 	return review.Concat(&c.Profile, each), nil
 }
 
-func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+func (x newStatements) sign(ctx context.Context, a *Act, r *review.Review, given review.Consent) error {
 	if !a.tried { // before the first signature, so that a refusal leaves no half
 		if err := r.Admit(given); err != nil {
 			return err
@@ -159,7 +159,7 @@ func (x newStatements) sign(ctx context.Context, a *Act, r *SigningReview, given
 }
 
 // sign signs a new statement, unless an earlier attempt has.
-func (p *Part) sign(by *Signer, given Consent) (err error) {
+func (p *Part) sign(by *Signer, given review.Consent) (err error) {
 	if p.signed == nil {
 		if p.signed, err = by.signParts(p.Unsigned, given); err != nil {
 			return err
@@ -185,7 +185,7 @@ func (x newStatements) send(ctx context.Context, by *Signer, p *Part) (*words.Se
 }
 
 // reviewMessage reviews a message for its author.
-func (s *Composer) reviewMessage(ctx context.Context, p *words.Formatter, m *compose.Message) (*SigningReview, error) {
+func (s *Composer) reviewMessage(ctx context.Context, p *words.Formatter, m *compose.Message) (*review.Review, error) {
 	found, err := s.check(ctx, m)
 	if err != nil {
 		return nil, err
@@ -198,7 +198,7 @@ func (s *Composer) reviewMessage(ctx context.Context, p *words.Formatter, m *com
 	return reviewParts(ctx, &s.query, p, review.Part{Message: m, Header: h, Check: found}), nil
 }
 
-func reviewParts(ctx context.Context, g *query.Gatherer, p *words.Formatter, parts ...review.Part) *SigningReview {
+func reviewParts(ctx context.Context, g *query.Gatherer, p *words.Formatter, parts ...review.Part) *review.Review {
 	for i := range parts {
 		x := &parts[i]
 		x.Around = g.Circumstances(ctx, compose.KnownOf(x.Message), &x.Header)

@@ -153,7 +153,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 	}
 	liaison.Now = then
 	v, st, body, err := liaison.Reader().Read(ctx, alert.Statement.ID.String())
-	if err != nil || history.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != words.Verified {
+	if err != nil || history.FactsOf(body) == nil || liaison.Profile().SignatureStatus(st) != home.Verified {
 		t.Fatalf("%+v, %v", body, err)
 	}
 	m, err := liaison.Composer().Acknowledge(v, st, &hotline.Note{})

@@ -272,7 +272,7 @@ func (bulkSteps) expires(bool) bool { return false }
 
 // review reviews one acknowledgement for all that are alike. Without a note, their cautions depend
 // only on the sender and the urgency, and must never keep an officer from acknowledging.
-func (b bulkSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
+func (b bulkSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error) {
 	type alike struct {
 		from    hotline.Party
 		urgency hotline.Urgency
@@ -291,7 +291,7 @@ func (b bulkSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*Sig
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	c := a.session.Composer()
-	var each []*SigningReview
+	var each []*review.Review
 	for _, same := range seq.Group(b.waiting(), keyOf) {
 		r, err := c.reviewMessage(ctx, p, same[0].message)
 		if err != nil {
@@ -311,7 +311,7 @@ func (r *BulkAck) waiting() (acks []*ack) {
 }
 
 // sign acknowledges each statement of the review, and no other.
-func (b bulkSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+func (b bulkSteps) sign(ctx context.Context, a *Act, r *review.Review, given review.Consent) error {
 	if err := r.Admit(given); err != nil {
 		return err
 	}

@@ -317,21 +317,15 @@ func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *compose.Messa
 	return s.compose(history.Material{}).NewRoutinePrecedenceMessage(hotline.KindPicture, to, p)
 }
 
-// PastedRows is what the field "observation" was understood to say, with the guesses in each row.
-type PastedRows = reading.Result
-
 // ReadObservations returns the rows in the answers to a form of this kind, for a desk to show.
 // Unlike Fill, it also returns rows that could be read in two ways.
-func (s *Composer) ReadObservations(k hotline.Kind, a form.Answers) (*PastedRows, error) {
+func (s *Composer) ReadObservations(k hotline.Kind, a form.Answers) (*reading.Result, error) {
 	return s.guide(history.Material{}).ReadRows(k, a)
 }
 
-// Attack says who attacks whom in what an officer has seen, and which act follows from that.
-type Attack = guide.Attack
-
 // ReadAttack reads the pasted text in the answers to a form of kind k, and the hit if subjectID
 // names one. k is zero while the officer has not chosen an act.
-func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID string, a form.Answers) (*Attack, error) {
+func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID string, a form.Answers) (*guide.Attack, error) {
 	var from history.Material
 	if subjectID != "" && (k == 0 || k == hotline.KindDetection || k == hotline.KindInquiry) {
 		var err error

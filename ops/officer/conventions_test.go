@@ -65,15 +65,15 @@ func TestReviewNamesTheStateOfAnotherConvention(t *testing.T) {
 		return form.Answers{"observation": rows, "precedence": {"FLASH"}, "answer": {"yes", "yes", "yes", "yes"},
 			"releaser": {d.keys.Name("R1")}, "incident": {"scanner"}, "state": {"ongoing"}}
 	}
-	expect := func(r *SigningReview, code review.Code, words ...string) {
+	expect := func(r *review.Review, code review.Code, words ...string) {
 		t.Helper()
-		if !slices.ContainsFunc(r.Cautions, func(c Caution) bool {
+		if !slices.ContainsFunc(r.Cautions, func(c review.Caution) bool {
 			return c.Code == code && !slices.ContainsFunc(words, func(x string) bool { return !strings.Contains(c.Text+c.Next, x) })
 		}) {
 			t.Errorf("no caution %s with %q in %+v", code, words, r.Cautions)
 		}
 	}
-	reviewOf := func(a form.Answers) *SigningReview {
+	reviewOf := func(a form.Answers) *review.Review {
 		t.Helper()
 		plan, err := w.plan(d, "", a)
 		w.must(err)

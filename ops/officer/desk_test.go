@@ -110,7 +110,7 @@ func (l *deskLog) log(t *testing.T, m *compose.Message) *hotline.Statement {
 	if err != nil {
 		t.Fatal(err)
 	}
-	signed, err := l.Signer().signParts(u, Consent{Despite: review.Doubts})
+	signed, err := l.Signer().signParts(u, review.Consent{Despite: review.Doubts})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -408,7 +408,7 @@ func TestFormsOfferEveryLiveStatement(t *testing.T) {
 }
 
 // reviewOfHeader reviews a statement with the given authors, whose body does not matter.
-func reviewOfHeader(t *testing.T, s *Session, h *hotline.Header) *SigningReview {
+func reviewOfHeader(t *testing.T, s *Session, h *hotline.Header) *review.Review {
 	m := &compose.Message{Kind: h.Kind, To: h.To, Case: h.Case}
 	if h.Case != nil && h.Kind != hotline.KindAcknowledgement {
 		c, err := s.Log().History(t.Context(), *h.Case)

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
@@ -282,7 +281,7 @@ func TestFollowUpRepeatsNoFactThatAStricterOneReplaced(t *testing.T) {
 	red.Nature, red.State, red.Title, red.Sectors = casefile.NatureAccident, contained, "Our mistake", []uint16{2, 3}
 	d.say("XA", "XB", hotline.KindSupplement, &hotline.Supplement{Facts: red, Text: "Sorry."},
 		inCaseOf(alert), hotlinetest.Re(alert.ID), withLabel(hotline.TLPRed))
-	follow := func(a form.Answers) (*hotline.Facts, *officer.SigningReview) {
+	follow := func(a form.Answers) (*hotline.Facts, *review.Review) {
 		a["text"] = []string{"More."}
 		a["releaser"] = []string{"XA-R1"}
 		m := d.fillForm(hotline.KindSupplement, alert, a)

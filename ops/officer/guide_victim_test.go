@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -246,7 +245,7 @@ func TestRequestFollowsADenial(t *testing.T) {
 }
 
 // review returns what the author of m is shown.
-func (d *memoryDesk) review(m *compose.Message) *officer.SigningReview {
+func (d *memoryDesk) review(m *compose.Message) *review.Review {
 	d.Helper()
 	act, err := d.session.PrepareMessages(d.Context(), m)
 	d.must(err)

@@ -22,11 +22,8 @@ func (s *Session) CheckPassphrase(pass []byte) error { return unlock.Again(s.Key
 // [Session.CheckPassphrase] has allowed.
 func (s *Session) LimitToSitting() { unlock.LimitToSitting(s.Key, s.Settings) }
 
-// LockMark tells a desk that [Lock] has run.
-type LockMark = unlock.LockMark
-
 // NewLockMark returns the mark of the session's home directory.
-func (s *Session) NewLockMark() *LockMark { return unlock.NewLockMark(s.Settings.Home) }
+func (s *Session) NewLockMark() *unlock.LockMark { return unlock.NewLockMark(s.Settings.Home) }
 
 // explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.
 // The node itself tells such a key nothing.

@@ -154,7 +154,7 @@ func (w *parties) warn(d *partyDesk, about string, given form.Answers) error {
 
 // sign has a statement signed and released, and logs it with its author and its addressees.
 func (w *parties) sign(d *partyDesk, u *Unsigned) error {
-	signed, err := d.Signer().signParts(u, Consent{Despite: review.Doubts})
+	signed, err := d.Signer().signParts(u, review.Consent{Despite: review.Doubts})
 	w.now += 1000
 	for i, raw := range signed {
 		if len(u.Header.Authors) > 1 {

@@ -44,10 +44,10 @@ func TestReleaserHearsTheVictimsNews(t *testing.T) {
 		if got != c.want || (after.Label == hotline.TLPRed) != isNews || before.Label != hotline.TLPAmber {
 			t.Errorf("%s: %q under %s, want %q", name, got, after.Label, c.want)
 		}
-		for shown, want := range map[*officer.SigningReview]bool{before: isNews, after: false} {
+		for shown, want := range map[*review.Review]bool{before: isNews, after: false} {
 			act := d.session.PrepareRelease(draft)
 			act.Parts[0].Skipped = true // only the look for news is of interest
-			if err := act.Sign(t.Context(), officer.Consent{Shown: shown}); errors.Is(err, officer.ErrOutdated) != want {
+			if err := act.Sign(t.Context(), review.Consent{Shown: shown}); errors.Is(err, officer.ErrOutdated) != want {
 				t.Errorf("%s, during the review: %v", name, err)
 			}
 		}

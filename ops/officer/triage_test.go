@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 )
@@ -32,7 +32,7 @@ func TestDefangedAddressIsReadEverywhere(t *testing.T) {
 			if err != nil || !strings.HasPrefix(clean.Text("network"), plain+"/") {
 				t.Errorf("a form reads the network %q as %q: %v", typed, clean["network"], err)
 			}
-			if got := indicators.Refang(typed); got != plain {
+			if got := ipaddr.Refang(typed); got != plain {
 				t.Errorf("a paste reads %q as %q", typed, got)
 			}
 		}

@@ -44,7 +44,7 @@ type Warning struct {
 	Victims *guide.Victims
 	// Attack says who attacks whom in the rows. It is nil once the detection is signed: the review
 	// then has the cautions.
-	Attack *Attack
+	Attack *guide.Attack
 	// FactsOfCase holds the answers that would tell a further party what the case's newest warning
 	// says, as far as that party may read it. The plan does not use them. Only a plan with defaults
 	// has them, and only for a single addressee.
@@ -278,7 +278,7 @@ func (warningSteps) expires(bool) bool { return true }
 
 // review reviews all statements together. [Warning.EffectsOfSigning] tells of their readers in the
 // order of time.
-func (w warningSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*SigningReview, error) {
+func (w warningSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*review.Review, error) {
 	var parts []review.Part
 	for _, x := range a.Parts {
 		u := x.Unsigned
@@ -287,7 +287,7 @@ func (w warningSteps) review(ctx context.Context, a *Act, p *words.Formatter) (*
 	return reviewParts(ctx, &a.session.Composer().query, p, parts...), nil
 }
 
-func (w warningSteps) sign(ctx context.Context, a *Act, r *SigningReview, given Consent) error {
+func (w warningSteps) sign(ctx context.Context, a *Act, r *review.Review, given review.Consent) error {
 	parts, stop := a.Parts, cmp.Or(w.Err(), r.Admit(given))
 	if stop != nil {
 		parts = w.detectionOnly()
@@ -321,7 +321,7 @@ func (w *Warning) checkUnchanged(ctx context.Context) error {
 	return nil
 }
 
-func (w *Warning) signPart(ctx context.Context, p *Part, given Consent) (err error) {
+func (w *Warning) signPart(ctx context.Context, p *Part, given review.Consent) (err error) {
 	signer := w.session.Signer()
 	if err := p.sign(signer, given); err != nil {
 		return err

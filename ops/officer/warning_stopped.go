@@ -10,9 +10,6 @@ import (
 	"example.org/hotline/ops/officer/seq"
 )
 
-// MaxRowsText limits the observations of a command, in bytes.
-const MaxRowsText = guide.MaxRowsText
-
 // stopAfterDetection turns a plan whose content was refused into one that signs only a detection,
 // without that content. So an attacker cannot keep a warning from a person by what it sends.
 //

@@ -20,14 +20,14 @@ func TestSummaryShowsEveryChangedValue(t *testing.T) {
 		p.Parties = append(p.Parties, ceremony.PartyRoot{Party: code, Root: hotlinetest.NewParty(code, "terms").Root.Public()})
 	}
 	usual := must(p.Version(nil))
-	articles := ceremony.Articles(book, &usual)
+	articles := codebook.Articles(book, &usual)
 	if text := strings.Join(ceremony.SummaryOfTerms(book, &usual), "\n"); strings.Contains(text, "Article") {
 		t.Errorf("the usual draft differs from itself:\n%s", text)
 	}
 	check := func(name string, edit func(*hotline.Convention)) {
 		c := must(p.Version(nil))
 		edit(&c)
-		text, edited := strings.Join(ceremony.SummaryOfTerms(book, &c), "\n"), ceremony.Articles(book, &c)
+		text, edited := strings.Join(ceremony.SummaryOfTerms(book, &c), "\n"), codebook.Articles(book, &c)
 		if slices.Equal(edited, articles) {
 			t.Errorf("no article shows %s", name)
 		}
@@ -37,7 +37,7 @@ func TestSummaryShowsEveryChangedValue(t *testing.T) {
 			}
 		}
 		for _, x := range articles {
-			gone := !slices.ContainsFunc(edited, func(y ceremony.Article) bool { return y.Number == x.Number })
+			gone := !slices.ContainsFunc(edited, func(y codebook.Article) bool { return y.Number == x.Number })
 			if gone && !strings.Contains(text, "is removed: "+x.Text) {
 				t.Errorf("%s: the removal of article %s is missing in:\n%s", name, x.Number, text)
 			}

@@ -251,7 +251,7 @@ func (r *lineRun) measure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	frame, err := link.EncodeQuestion(&link.Question{Deliver: &link.Delivery{Statement: st.Raw, Sender: []byte{0},
+	frame, err := link.EncodeQuestion(&link.Question{Deliver: &hotline.Delivery{Statement: st.Raw, Sender: []byte{0},
 		Tender: []byte{0}}})
 	if err != nil {
 		return err

@@ -60,7 +60,7 @@ func (x *Trial) redeliver(ctx context.Context, as *network.Node, to []*network.N
 func (k *fakePeer) checkReceipt(ctx context.Context, nodeIndex int, n *network.Node, own invariants.Logged,
 	r *hotline.Receipted) error {
 	sent := own.Content.(*hotline.Sent)
-	q := &link.Question{Deliver: &link.Delivery{Statement: sent.Statement,
+	q := &link.Question{Deliver: &hotline.Delivery{Statement: sent.Statement,
 		Sender: hotline.MustMarshal(hotline.SenderEntryOf(own.Entry, sent)), Tender: r.Tender}}
 	var a *link.Answer
 	err := network.PollUntil(ctx, "the receipt comes again from "+n.Name, func() (err error) {
@@ -142,7 +142,7 @@ func (k *fakePeer) Hello(hotline.Party, string, *link.Hello) *link.Answer {
 }
 
 // Deliver refuses every incoming statement with the code "busy".
-func (k *fakePeer) Deliver(context.Context, hotline.Party, string, *link.Delivery) *link.Answer {
+func (k *fakePeer) Deliver(context.Context, hotline.Party, string, *hotline.Delivery) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -365,7 +366,7 @@ func (d *atDesk) release(id hotline.ID) error {
 		return err
 	}
 	act := d.PrepareRelease(draft)
-	err = act.Sign(d.ctx, officer.Consent{})
+	err = act.Sign(d.ctx, review.Consent{})
 	return d.noteSent(act.Sent(), err)
 }
 
@@ -379,7 +380,7 @@ func (d *atDesk) acknowledgeAll(peer hotline.Party) error {
 	if err != nil {
 		return unlessNotOwed(err)
 	}
-	err = r.Sign(d.ctx, officer.Consent{})
+	err = r.Sign(d.ctx, review.Consent{})
 	d.n.note("%s acknowledges %d statements of %s", d.Self.Name, len(r.Acknowledged), peer)
 	return err
 }

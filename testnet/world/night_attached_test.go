@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -34,24 +35,24 @@ func TestAttachedLogIsSearchedForVictims(t *testing.T) {
 			s.Must(err)
 			return act
 		}
-		says := func(act *officer.Act, code officer.CautionCode) bool {
+		says := func(act *officer.Act, code review.Code) bool {
 			r, err := act.Review(ctx, &words.Formatter{Book: codebook.Open(codebook.English)})
 			s.Must(err)
-			return slices.ContainsFunc(r.Cautions, func(c officer.Caution) bool { return c.Code == code })
+			return slices.ContainsFunc(r.Cautions, func(c review.Caution) bool { return c.Code == code })
 		}
 		needsTheAddress := func(who string, act *officer.Act) {
-			err := act.Sign(ctx, officer.Consent{Despite: allDoubts()})
+			err := act.Sign(ctx, review.Consent{Despite: allDoubts()})
 			if err == nil || act.Sent() != nil || !says(act, "victim-address") {
 				t.Fatalf("the %s is not stopped for the victim: %v", who, err)
 			}
-			s.Must(act.Sign(ctx, officer.Consent{Addresses: []netip.Addr{addrOf(third)}}))
+			s.Must(act.Sign(ctx, review.Consent{Addresses: []netip.Addr{addrOf(third)}}))
 		}
 
 		own := attach(s.logLine(source, theirs))
 		if says(own, "unchecked") || says(own, "victim-address") {
 			t.Error("a log with only the reader's victim gets a caution")
 		}
-		s.Must(own.Sign(ctx, officer.Consent{}))
+		s.Must(own.Sign(ctx, review.Consent{}))
 
 		mixed := attach(s.logLine(source, theirs) + s.logLine(source, third))
 		needsTheAddress("author", mixed)
@@ -68,7 +69,7 @@ func TestAttachedLogIsSearchedForVictims(t *testing.T) {
 			if !says(binary, "unchecked") {
 				t.Errorf("%s passes as checked", name)
 			}
-			s.Must(binary.Sign(ctx, officer.Consent{}))
+			s.Must(binary.Sign(ctx, review.Consent{}))
 		}
 	})
 }

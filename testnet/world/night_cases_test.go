@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 )
 
 // The acts of this file take a case several steps further, since single acts at random would
@@ -70,7 +70,7 @@ func (n *night) warnAtOnce(p *Party, source string, given form.Answers) *hotline
 					given[w.Missing[0].Name] = d.answer(&w.Missing[0])
 					continue
 				}
-				err = w.Sign(d.ctx, officer.Consent{})
+				err = w.Sign(d.ctx, review.Consent{})
 				for _, part := range w.Parts {
 					if part.Sent != nil {
 						_ = d.noteSent(part.Sent, nil)

@@ -6,9 +6,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -74,7 +74,7 @@ func (n *night) releaseAtOneInstant(p *Party, drafts []hotline.ID) {
 				return err
 			}
 			r := d.Composer().ReviewDraft(d.ctx, &words.Formatter{Book: codebook.Open(codebook.English)}, draft)
-			if r.Texts("not-releasable") != nil || r.Admit(officer.Consent{}) != nil {
+			if r.Texts("not-releasable") != nil || r.Admit(review.Consent{}) != nil {
 				return errNothingToDo
 			}
 			for _, part := range append([]*history.Draft{draft}, draft.Further...) {

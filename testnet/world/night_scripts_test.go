@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/long"
 )
@@ -115,7 +116,7 @@ func (s *stage) desk(p *Party, post string) *officer.Session {
 type script struct {
 	*stage
 	p       *Party
-	despite []officer.CautionCode
+	despite []review.Code
 	both    bool
 }
 
@@ -124,9 +125,9 @@ func (s *stage) ours() script { return script{stage: s, p: s.us} }
 // theirs returns the script of another party, which stops at no doubt.
 func (s *stage) theirs(p *Party) script { return script{s, p, allDoubts(), true} }
 
-func allDoubts() (codes []officer.CautionCode) {
+func allDoubts() (codes []review.Code) {
 	for _, code := range officer.Doubts() {
-		codes = append(codes, officer.CautionCode(code))
+		codes = append(codes, review.Code(code))
 	}
 	return codes
 }
@@ -200,7 +201,7 @@ func (x script) sign(what string, a form.Answers, act *officer.Act, err error) o
 	if err != nil {
 		return x.finish(nil, err)
 	}
-	err = act.Sign(context.Background(), officer.Consent{Despite: x.despite})
+	err = act.Sign(context.Background(), review.Consent{Despite: x.despite})
 	if sent := act.Sent(); sent != nil {
 		return x.finish(append([]*words.Sent{sent}, sent.Further...), err)
 	}
@@ -219,7 +220,7 @@ func (x script) flood(log string, target *mark, a form.Answers) outcome {
 		flood.Choice{Targets: flood.Targets{Chosen: []string{target.String()}}, Least: 1,
 			Answers: with(a, form.Answers{"releaser": {x.p.Name("R1")}})})
 	if err == nil {
-		err = plan.Send(ctx, d, officer.Consent{Despite: x.despite})
+		err = plan.Send(ctx, d, review.Consent{Despite: x.despite})
 	}
 	if err != nil {
 		return x.finish(nil, err)
@@ -258,7 +259,7 @@ func (x script) release(drafted *words.Sent) (*hotline.Statement, error) {
 	ctx, d := context.Background(), x.desk(x.p, drafted.WaitsFor.Name[len("XA-"):])
 	draft, err := d.Reader().Draft(ctx, drafted.Statement.ID.String())
 	x.Must(err)
-	var given officer.Consent
+	var given review.Consent
 	if x.both {
 		given.Despite = x.despite
 	}

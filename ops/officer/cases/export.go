@@ -10,14 +10,14 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/home"
 )
 
 // IndicatorReport prepares an inquiry, or a statement with facts, for export to another tool. It
 // refuses a statement that does not verify or that our group rejected. It sets v.Item.Retracted,
 // also for a statement that was taken back with its alert.
 func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error) {
-	if proof := s.SignatureStatus(st); proof != words.Verified {
+	if proof := s.SignatureStatus(st); proof != home.Verified {
 		return nil, fault.Say(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
 			"unproven", "why", proof)
 	}

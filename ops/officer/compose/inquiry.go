@@ -43,7 +43,7 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 			return fault.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
 		book := form.CodebookFor(b.Language)
-		if b.Text == history.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
+		if b.Text == prose.OutcomesAsText(book, m.Outcomes, 0) || b.Text == book.Text("phrase.investigating") {
 			b.Text = cmp.Or(sayWhoseResult(s, m, r.Ground, book), b.Text) // the officer has written no words
 		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
@@ -176,7 +176,7 @@ func (m *Message) addDisputedRemark() {
 // sayAsPhrase turns a confirmation into its phrase, which follows any words of the officer.
 func (m *Message) sayAsPhrase() {
 	b, phrase := m.Body.(*hotline.Information), casefile.Phrase(m.Confirms)
-	if b.Text == history.OutcomesAsText(form.CodebookFor(b.Language), nil, m.Confirms) {
+	if b.Text == prose.OutcomesAsText(form.CodebookFor(b.Language), nil, m.Confirms) {
 		b.Text, b.Language = phrase, string(codebook.English)
 	} else {
 		b.Text += "\n" + phrase

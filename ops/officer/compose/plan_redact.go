@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/sensor"
@@ -108,7 +109,7 @@ func (x *redactor) matchAndRecordAddress(addr netip.Addr) bool {
 
 func (x *redactor) redactText(s string) string {
 	mark := cmp.Or(x.mark, hiddenTarget)
-	hidden := indicators.ReplaceAddresses(x.names.replace(s, mark), mark, x.matchAndRecordAddress)
+	hidden := ipaddr.Replace(x.names.replace(s, mark), mark, x.matchAndRecordAddress)
 	if len(s) <= hotline.MaxName {
 		return firstBytes(hidden, hotline.MaxName) // it may be a title
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
@@ -64,7 +63,7 @@ func (v TypedValues) replace(text, mark string) string {
 	for _, typed := range v {
 		value := ipaddr.Refang(typed)
 		if addr, err := netip.ParseAddr(value); err == nil {
-			text = indicators.ReplaceAddresses(text, mark, func(a netip.Addr) bool { return a == addr.Unmap() })
+			text = ipaddr.Replace(text, mark, func(a netip.Addr) bool { return a == addr.Unmap() })
 			continue
 		}
 		spellings, err := ipaddr.DefangedPattern(value)

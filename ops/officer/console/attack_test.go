@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
@@ -476,9 +477,9 @@ func TestReportAndRequestAreOneAttack(t *testing.T) {
 }
 
 // passingAll returns the consent of an officer who means whatever a test has them sign.
-func passingAll() (c officer.Consent) {
+func passingAll() (c review.Consent) {
 	for _, code := range officer.Doubts() {
-		c.Despite = append(c.Despite, officer.CautionCode(code))
+		c.Despite = append(c.Despite, review.Code(code))
 	}
 	return c
 }

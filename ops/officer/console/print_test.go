@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -29,7 +29,7 @@ func (s *twoOfficers) release(k hotline.Kind, about *hotline.Statement, pairs ..
 	draft, err := r.Reader().Draft(s.Context(), st.ID.String())
 	s.must(err)
 	act := r.PrepareRelease(draft)
-	s.must(act.Sign(s.Context(), officer.Consent{}))
+	s.must(act.Sign(s.Context(), review.Consent{}))
 	time.Sleep(5 * time.Second)
 	return act.Sent().Statement
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 )
 
 // caseGame plays random cases between XA's real group and XB.
@@ -310,7 +311,7 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 	draft, err := c.releaser.Reader().Draft(ctx, sent.Statement.ID.String())
 	c.must(err)
 	released := c.releaser.PrepareRelease(draft)
-	c.must(released.Sign(ctx, officer.Consent{}))
+	c.must(released.Sign(ctx, review.Consent{}))
 	for _, part := range released.Sent().All() {
 		c.note(part.Statement)
 		c.Group.Receipt(part.Statement.ID)

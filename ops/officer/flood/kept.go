@@ -165,12 +165,9 @@ func (st *store) removeOld(now time.Time) (err error) {
 	return err
 }
 
-// Waiting is an act of this officer with requests or lists that are not drafted yet.
-type Waiting = words.UnsentList
-
 // Unsent returns the acts that this machine has not completed, the oldest first. If there are none,
 // it sends no request.
-func Unsent(ctx context.Context, s *officer.Session) (list []Waiting, err error) {
+func Unsent(ctx context.Context, s *officer.Session) (list []words.UnsentList, err error) {
 	entries, _ := os.ReadDir(filepath.Join(s.Settings.Home, keptDir)) // there may be none
 	var st *store
 	for _, e := range entries {
@@ -184,17 +181,17 @@ func Unsent(ctx context.Context, s *officer.Session) (list []Waiting, err error)
 			}
 		}
 		if a, err := st.load(name); err != nil {
-			list = append(list, Waiting{Name: name, Status: hotline.Actual, Err: fault.Explain(err)})
+			list = append(list, words.UnsentList{Name: name, Status: hotline.Actual, Err: fault.Explain(err)})
 		} else if a != nil {
 			list = append(list, a.waiting())
 		}
 	}
-	slices.SortFunc(list, func(a, b Waiting) int { return cmp.Compare(a.Issued, b.Issued) })
+	slices.SortFunc(list, func(a, b words.UnsentList) int { return cmp.Compare(a.Issued, b.Issued) })
 	return list, nil
 }
 
-func (a *act) waiting() Waiting {
-	w := Waiting{Name: a.name, Issued: a.Issued, Status: a.Status}
+func (a *act) waiting() words.UnsentList {
+	w := words.UnsentList{Name: a.name, Issued: a.Issued, Status: a.Status}
 	for _, j := range a.Jobs {
 		if !j.Done {
 			w.Parties = append(w.Parties, j.Party)

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -263,7 +264,7 @@ func (p *Plan) build(ctx context.Context, s *officer.Session, x *item) error {
 		return err
 	}
 	x.request = request
-	x.Request, x.Body, x.reviews = x.sample, m.Body, []*officer.SigningReview{r}
+	x.Request, x.Body, x.reviews = x.sample, m.Body, []*review.Review{r}
 	x.HasList = hotline.TrafficOf(m.Body).Omitted > 0
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -162,7 +163,7 @@ func FindRelease(ctx context.Context, s *officer.Session, f *words.Formatter, id
 }
 
 // take adds a reviewed draft to a line.
-func (l *Line) take(d *history.Draft, r *officer.SigningReview) {
+func (l *Line) take(d *history.Draft, r *review.Review) {
 	l.reviews = append(l.reviews, r)
 	if compose.IsDraftedList(d) {
 		l.HasList = true
@@ -178,7 +179,7 @@ func (l *Line) take(d *history.Draft, r *officer.SigningReview) {
 
 // Send releases the drafts of the ticked lines, the requests first. After an error nothing has been
 // signed. Otherwise each state has succeeded or failed by itself: see its line, and [Table.Err].
-func (r *Release) Send(ctx context.Context, s *officer.Session, given officer.Consent) error {
+func (r *Release) Send(ctx context.Context, s *officer.Session, given review.Consent) error {
 	if err := officer.CheckActAge(r.made, s.Now()); err != nil {
 		return err
 	}
@@ -227,10 +228,4 @@ func Withdraw(ctx context.Context, s *officer.Session, id string) (withdrawn []h
 		}
 	}
 	return withdrawn, err
-}
-
-// ListsOf returns the lists among all that follow a draft. A corrected request has one for
-// each round that it replaces.
-func ListsOf(d *history.Draft, all []history.Draft) []*history.Draft {
-	return compose.ListsReleasedWith(d, all)
 }

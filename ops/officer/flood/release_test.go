@@ -9,10 +9,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 )
 
 // forged holds the sentence by which the drafts of 0.11 are known as a flood's, in each language.
@@ -87,7 +87,7 @@ func TestListWaitsWhileItsSampleIsCorrected(t *testing.T) {
 			}
 			d, err := b.releaser.Reader().Draft(b.Context(), waiting.Statement.ID.String())
 			b.must(err)
-			b.must(b.releaser.PrepareRelease(d).Sign(b.Context(), officer.Consent{}))
+			b.must(b.releaser.PrepareRelease(d).Sign(b.Context(), review.Consent{}))
 		}
 		again := b.prepare(b.drafter, target, log).Lines[0]
 		if again.Step != flood.ListOnly || again.Sources != sourcesOfEach-1 || strings.Contains(string(again.List()), wrong+",") {

@@ -24,6 +24,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -106,7 +107,7 @@ func (b *flooded) prepare(s *officer.Session, target, log string) *flood.Plan {
 
 func (b *flooded) send(plan *flood.Plan) {
 	b.Helper()
-	b.must(plan.Send(b.Context(), b.drafter, officer.Consent{}))
+	b.must(plan.Send(b.Context(), b.drafter, review.Consent{}))
 	b.must(plan.Err())
 }
 
@@ -123,7 +124,7 @@ func (b *flooded) release(id hotline.ID) {
 	r, err := flood.FindRelease(b.Context(), b.releaser, b.format, id.String())
 	b.must(err)
 	if r != nil {
-		b.must(r.Send(b.Context(), b.releaser, officer.Consent{}))
+		b.must(r.Send(b.Context(), b.releaser, review.Consent{}))
 		b.must(r.Err())
 	}
 }
@@ -259,7 +260,7 @@ func (b *flooded) repeatAtEachStop(kind hotline.Kind, hasLog bool) {
 		log := logOfNow()
 		b.interrupt(b.drafter, how, func(s *officer.Session) {
 			plan := b.prepare(s, target, log)
-			b.must(plan.Send(b.Context(), s, officer.Consent{}))
+			b.must(plan.Send(b.Context(), s, review.Consent{}))
 			if failed := plan.Err() != nil; failed != how.happened {
 				b.Errorf("%+v: the act reports %v", *how, plan.Err())
 			}
@@ -294,7 +295,7 @@ func TestActIsRepeatedDuringItsRelease(t *testing.T) {
 			b.interrupt(b.releaser, how, func(s *officer.Session) {
 				r, err := flood.FindRelease(b.Context(), s, b.format, id.String())
 				b.must(err)
-				b.must(r.Send(b.Context(), s, officer.Consent{}))
+				b.must(r.Send(b.Context(), s, review.Consent{}))
 				if failed := r.Err() != nil; failed != how.happened {
 					b.Errorf("%+v: the release reports %v", *how, r.Err())
 				}
@@ -313,7 +314,7 @@ func TestReleaseOvertakesARepeatedAct(t *testing.T) {
 		eachStop(ways[:1], func(how *stop) {
 			target, log := b.newTarget(), logOfNow()
 			b.interrupt(b.drafter, how, func(s *officer.Session) {
-				b.must(b.prepare(s, target, log).Send(b.Context(), s, officer.Consent{}))
+				b.must(b.prepare(s, target, log).Send(b.Context(), s, review.Consent{}))
 			})
 			again := b.prepare(b.drafter, target, log)
 			b.releaseOnce()
@@ -334,11 +335,11 @@ func TestTwoRepetitionsSignOnce(t *testing.T) {
 			b.wantEachGot(hotline.KindInquiry, "the first round")
 			log := logOfNow()
 			b.interrupt(b.drafter, how, func(s *officer.Session) {
-				b.must(b.prepare(s, target, log).Send(b.Context(), s, officer.Consent{}))
+				b.must(b.prepare(s, target, log).Send(b.Context(), s, review.Consent{}))
 			})
 			first, second := b.prepare(b.drafter, target, log), b.prepare(b.drafter, target, log)
 			b.send(first)
-			if err := second.Send(b.Context(), b.drafter, officer.Consent{}); err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
+			if err := second.Send(b.Context(), b.drafter, review.Consent{}); err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 				b.Fatal(err)
 			}
 			b.releaseOnce()

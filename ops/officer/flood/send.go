@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -17,7 +18,7 @@ import (
 // and [Table.Err]. So a doubt about one state holds back no other.
 //
 // A plan is sent only once. To complete an act, prepare or resume it again.
-func (p *Plan) Send(ctx context.Context, s *officer.Session, given officer.Consent) (err error) {
+func (p *Plan) Send(ctx context.Context, s *officer.Session, given review.Consent) (err error) {
 	if err := officer.CheckActAge(p.made, s.Now()); err != nil {
 		return err
 	}
@@ -137,7 +138,7 @@ func (p *Plan) sendLists(ctx context.Context, s *officer.Session, outage *office
 	}
 	for _, x := range p.items {
 		if list, ok := lists[x]; ok {
-			x.ListSent, x.Err = submit(ctx, s, outage, list, officer.Consent{})
+			x.ListSent, x.Err = submit(ctx, s, outage, list, review.Consent{})
 			x.job.Done = x.Err == nil
 		}
 	}
@@ -149,7 +150,7 @@ type outgoing struct {
 	statement *hotline.Statement
 }
 
-func submit(ctx context.Context, s *officer.Session, outage *officer.Outage, x outgoing, given officer.Consent) (sent *words.Sent, err error) {
+func submit(ctx context.Context, s *officer.Session, outage *officer.Outage, x outgoing, given review.Consent) (sent *words.Sent, err error) {
 	err = outage.Try(func() (err error) {
 		if x.act == nil {
 			sent, err = s.Signer().Send(ctx, x.statement.Raw, "")

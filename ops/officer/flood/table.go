@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/reading"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
@@ -32,7 +31,7 @@ type Table struct {
 	Notes []string
 	// Review has the readers, the cautions and the addresses that need consent, of all ticked
 	// lines.
-	Review *officer.SigningReview
+	Review *review.Review
 }
 
 // Step says what an act does for one state. Programs read these words, so they never change.
@@ -84,7 +83,7 @@ type Line struct {
 	// found and listFound are the statements that an earlier attempt, or a colleague, has signed.
 	found, listFound *words.Sent
 
-	reviews []*officer.SigningReview
+	reviews []*review.Review
 	// undrafted counts the sources that are held back by a waiting request which does not name
 	// them.
 	undrafted int
@@ -321,7 +320,7 @@ func appendParties(texts []string, f *words.Formatter, text codebook.Key, partie
 
 // complete adds to a table with its lines what both officers are told.
 func (t *Table) complete(ctx context.Context, f *words.Formatter, log *query.Log, c *claims) {
-	var reviews []*officer.SigningReview
+	var reviews []*review.Review
 	var listed, waiting []hotline.Party
 	for _, l := range t.Lines {
 		l.Networks = c.describe(f, l.Party)

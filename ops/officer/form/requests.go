@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
@@ -216,7 +215,7 @@ func (f *Form) withAnswersFromOutcomes(a Answers) Answers {
 	if a.Text(schema.Text) != "" || a.Text(schema.WholeBody) != "" {
 		return a
 	}
-	text := history.OutcomesAsText(b, m.Outcomes, m.Confirms)
+	text := prose.OutcomesAsText(b, m.Outcomes, m.Confirms)
 	if working {
 		// The header has the codes. A phrase alone is shown in the reader's language.
 		b = codebook.Open(codebook.English)

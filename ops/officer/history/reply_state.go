@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/prose"
 )
 
 // ReplyState is the progress of the requests to one party: the outcomes that it has reported, and
@@ -39,10 +37,4 @@ type Outcome struct {
 // AnyRequestHasResult reports whether any request has the result r.
 func (x *ReplyState) AnyRequestHasResult(r hotline.Result) bool {
 	return slices.ContainsFunc(x.Outcomes, func(o Outcome) bool { return o.Result == r })
-}
-
-// OutcomesAsText returns outcomes and a confirmation in words. It is the text of a statement to
-// which the officer added no words.
-func OutcomesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirmationCode hotline.Confirmation) string {
-	return prose.OutcomesAsText(b, outcomes, confirmationCode)
 }

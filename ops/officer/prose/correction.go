@@ -143,7 +143,7 @@ func abridge(values []string) string {
 	if n := len(values) - maxValues; n > 0 {
 		values = append(values[:maxValues:maxValues], "+"+strconv.Itoa(n))
 	}
-	return LegibleLine(strings.Join(values, ", "))
+	return OneLine(strings.Join(values, ", "))
 }
 
 // Restatement begins and marks a report that a correction says again. It is the same on every desk.

@@ -31,8 +31,8 @@ func Legible(text string) string {
 	return b.String()
 }
 
-// LegibleLine returns the result of [Legible] as one line.
-func LegibleLine(text string) string { return strings.ReplaceAll(Legible(text), "\n", " ") }
+// OneLine returns untrusted text as one printable line: the result of [Legible], without its breaks.
+func OneLine(text string) string { return strings.ReplaceAll(Legible(text), "\n", " ") }
 
 // isInWord counts the punctuation of addresses, so that a part of one does not pass for a word.
 func isInWord(r rune) bool {

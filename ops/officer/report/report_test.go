@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -52,7 +52,7 @@ func TestCodedReplyIsPrintedOnce(t *testing.T) {
 	e := entry(0, hotline.KindReply, "")
 	e.Header.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultLeadsOn}}
 	e.Body = &hotline.Reply{Language: "fr", LeadsTo: "XC",
-		Text: history.OutcomesAsText(codebook.Open(codebook.French), e.Header.Outcomes, 0)}
+		Text: prose.OutcomesAsText(codebook.Open(codebook.French), e.Header.Outcomes, 0)}
 	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	c.Entries = append(c.Entries, e)
 	var page strings.Builder

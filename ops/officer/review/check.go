@@ -201,7 +201,7 @@ func (c *cautions) addRestricted(code Code, text codebook.Key, next string, list
 }
 
 func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
-	outcome := history.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
+	outcome := prose.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
 	sentences := []string{b.Text("write.check-further", "party", string(x.Party), "outcome", outcome)}
 	if x.Ground == "other" {
 		sentences = append(sentences, b.Text("write.check-further-reason"))

@@ -20,7 +20,7 @@ func QuoteOption(p businessFormatter, option string) string {
 			return '\''
 		}
 		return r
-	}, prose.LegibleLine(option))
+	}, prose.OneLine(option))
 	if l := p.Language(); l == codebook.English || l == codebook.Chinese {
 		return "“" + p.Isolate(option) + "”"
 	}

@@ -196,10 +196,6 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 	return p
 }
 
-// Verified is the fixed text that reports a statement's signatures as valid. Any other text in its
-// place is an error message.
-const Verified = home.Verified
-
 // AddLoggedStatement adds a logged statement with its retraction, proofs and case.
 func (p *Fields) AddLoggedStatement(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement,
 	body hotline.Body) *Fields {
@@ -215,7 +211,7 @@ func (p *Fields) AddLoggedStatement(docs *ceremony.Documents, v *desk.ShowView, 
 
 // AddProof adds whether the signatures are good. proof is Verified, or the cause.
 func (p *Fields) AddProof(proof string) *Fields {
-	if proof == Verified {
+	if proof == home.Verified {
 		p.addLabelledRow("signatures", p.Say("verified"))
 		return p
 	}

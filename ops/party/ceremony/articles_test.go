@@ -60,12 +60,12 @@ func TestArticlesShowEverySignedField(t *testing.T) {
 	c.Parties[1].Reservations = []string{hotline.ReserveLineTest}
 	for _, l := range codebook.Languages {
 		book := codebook.Open(l)
-		before := ceremony.Articles(book, c)
+		before := codebook.Articles(book, c)
 		if text := fmt.Sprintf("%s", before); strings.Contains(text, "convention.re") || strings.Contains(text, "{span") {
 			t.Errorf("%s: a text is missing: %s", l, text)
 		}
 		changeEach(t, "", reflect.ValueOf(c).Elem(), func(path string) {
-			if slices.Equal(before, ceremony.Articles(book, c)) {
+			if slices.Equal(before, codebook.Articles(book, c)) {
 				t.Errorf("%s: a change of %s does not show", l, path)
 			}
 		})
@@ -111,7 +111,7 @@ func TestAmendmentNamesAReplacedRoot(t *testing.T) {
 func TestNoThresholdSaysThatAnswersDecideNothing(t *testing.T) {
 	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), hotlinetest.NewParty("XA", "seed"), hotlinetest.NewParty("XB", "seed"))
 	c.Terms.Threshold = 0
-	if text := fmt.Sprint(ceremony.Articles(codebook.Open(codebook.English), c)); !strings.Contains(text, "do not decide") {
+	if text := fmt.Sprint(codebook.Articles(codebook.Open(codebook.English), c)); !strings.Contains(text, "do not decide") {
 		t.Error(text)
 	}
 }

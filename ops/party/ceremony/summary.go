@@ -67,15 +67,15 @@ func differences(b *codebook.Book, c *hotline.Convention) []string {
 	for _, m := range c.Parties {
 		p.Parties = append(p.Parties, PartyRoot{Party: m.Party, Root: m.Root})
 	}
-	articles := Articles(b, c)
+	articles := codebook.Articles(b, c)
 	// The first article has the name, the suite and the profile, for which no value is the usual
 	// one.
 	lines := []string{articles[0].Text}
 	heading := b.Text("convention.all-articles")
-	var usual []Article
+	var usual []codebook.Article
 	if draft, err := p.Version(nil); err == nil { // else the profile is unknown
 		heading = b.Text("convention.differs")
-		usual = Articles(b, &draft)
+		usual = codebook.Articles(b, &draft)
 	}
 	var changed []string
 	for _, x := range articles[1:] {
@@ -84,7 +84,7 @@ func differences(b *codebook.Book, c *hotline.Convention) []string {
 		}
 	}
 	for _, x := range usual {
-		if !slices.ContainsFunc(articles, func(y Article) bool { return y.Number == x.Number }) {
+		if !slices.ContainsFunc(articles, func(y codebook.Article) bool { return y.Number == x.Number }) {
 			changed = append(changed, "  "+b.Text("convention.removed", "number", x.Number, "text", x.Text))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/input/strict"
 )
 
 // Setting holds the current time and the documents against which a ladder is checked.
@@ -246,12 +247,12 @@ func (r *ladderReader) validateCompiled(l *hotline.Ladder) error {
 	whole.Number = max(1, whole.Number) // the real number replaces 0 when the ladder is submitted
 	var refusal *hotline.Refusal
 	if err := whole.Validate(); errors.As(err, &refusal) {
-		return Faults{{Line: 1, Text: refusal.Text}}
+		return strict.Faults{{Line: 1, Text: refusal.Text}}
 	} else if err != nil {
-		return Faults{{Line: 1, Text: err.Error()}}
+		return strict.Faults{{Line: 1, Text: err.Error()}}
 	}
 	if n := len(hotline.MustMarshal(&whole)); n > rota.MaxBody {
-		return Faults{{Line: r.Line("days"),
+		return strict.Faults{{Line: r.Line("days"),
 			Text: fmt.Sprintf("the ladder is %d bytes when it is signed, at most %d: take fewer days", n, rota.MaxBody)}}
 	}
 	return nil

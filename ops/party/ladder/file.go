@@ -105,9 +105,6 @@ type rungFile struct {
 	Repeat   string   `toml:"repeat"`  // time between pages until the next rung
 }
 
-// Faults is the error of a refused file.
-type Faults = strict.Faults
-
 // ladderReader validates a ladder file, collecting errors with their line numbers.
 type ladderReader struct {
 	file

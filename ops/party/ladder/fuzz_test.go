@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ladder"
 )
 
@@ -26,7 +27,7 @@ func FuzzCompile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		l, err := ladder.Compile(text, ladder.Setting{Now: now})
 		if err != nil {
-			faults, ok := err.(ladder.Faults)
+			faults, ok := err.(strict.Faults)
 			if !ok || len(faults) == 0 || faults[0].Line < 1 {
 				t.Fatalf("refused without a line: %v", err)
 			}

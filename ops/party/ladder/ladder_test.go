@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/party/ladder"
 )
 
@@ -63,7 +64,7 @@ func TestBadLaddersAreRefusedWithTheirLine(t *testing.T) {
 		}
 		first, rest, _ := strings.Cut(string(text), "\n")
 		_, err = ladder.Compile(text, setting())
-		var faults ladder.Faults
+		var faults strict.Faults
 		if !errors.As(err, &faults) {
 			t.Errorf("%s: accepted, or without a line: %v", name, err)
 			continue

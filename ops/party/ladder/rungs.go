@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 )
 
 // rungList is one of the two rung lists of a ladder file, "owing" or "receiving", while it is
@@ -47,7 +48,7 @@ func (r *ladderReader) parseRungs(name string, in []rungFile, t *timeLimitTable,
 }
 
 func (r *ladderReader) faultCount() int {
-	var faults Faults
+	var faults strict.Faults
 	errors.As(r.Err(), &faults)
 	return len(faults)
 }

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/input/ipaddr"
+	"example.org/hotline/ops/officer/review"
 )
 
 // AllowFlag names the option by which a script answers the check before signing.
@@ -26,7 +26,7 @@ func (l *addressList) String() string { return strings.Trim(fmt.Sprint([]netip.A
 
 func (l *addressList) Set(text string) error {
 	for word := range strings.SplitSeq(text, ",") {
-		addr, err := netip.ParseAddr(indicators.Refang(strings.TrimSpace(word)))
+		addr, err := netip.ParseAddr(ipaddr.Refang(strings.TrimSpace(word)))
 		if err != nil {
 			return fmt.Errorf("%q is not an IP address", word)
 		}
@@ -42,17 +42,17 @@ func (a *App) AddAllowFlag(cmd *cobra.Command) {
 }
 
 // Consent returns what the command line agrees to.
-func (a *App) Consent() officer.Consent {
-	given := officer.Consent{Addresses: a.Allowed}
+func (a *App) Consent() review.Consent {
+	given := review.Consent{Addresses: a.Allowed}
 	for _, code := range a.Despite {
-		given.Despite = append(given.Despite, officer.CautionCode(code))
+		given.Despite = append(given.Despite, review.Code(code))
 	}
 	return given
 }
 
 // ConsentAfter is Consent once a question about a review has got a yes. Only a yes from a keyboard
 // passes the doubts: a script that pipes one has read nothing.
-func (a *App) ConsentAfter(shown *officer.SigningReview) officer.Consent {
+func (a *App) ConsentAfter(shown *review.Review) review.Consent {
 	given := a.Consent()
 	if f, ok := a.In.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		given.Shown = shown

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 )
 
 // pollInterval is the interval at which the log is polled, in case an event was missed.
@@ -26,7 +27,7 @@ type Desk struct {
 	Session  *officer.Session
 	Progress func(line string)
 	// Confirm asks the officer before a step is signed. If it is nil, nobody is asked.
-	Confirm func(context.Context, *Step, *officer.Act) (officer.Consent, error)
+	Confirm func(context.Context, *Step, *officer.Act) (review.Consent, error)
 }
 
 // player performs our party's steps of a scripted exercise.
@@ -34,7 +35,7 @@ type player struct {
 	record
 	announcement *announcement
 	progress     func(line string)
-	confirm      func(context.Context, *Step, *officer.Act) (officer.Consent, error)
+	confirm      func(context.Context, *Step, *officer.Act) (review.Consent, error)
 	announced    map[string]bool // steps of other officers that were already announced
 	played       map[string]bool // steps already submitted, which the log may not show yet
 
@@ -207,13 +208,13 @@ func (p *player) submitStep(ctx context.Context, x *Step) error {
 	return nil
 }
 
-func (p *player) askOfficer(ctx context.Context, x *Step) (officer.Consent, error) {
+func (p *player) askOfficer(ctx context.Context, x *Step) (review.Consent, error) {
 	if p.confirm == nil {
-		return officer.Consent{}, nil
+		return review.Consent{}, nil
 	}
 	act, err := p.PrepareMessages(ctx, p.buildStepMessage(x))
 	if err != nil {
-		return officer.Consent{}, err
+		return review.Consent{}, err
 	}
 	return p.confirm(ctx, x, act)
 }

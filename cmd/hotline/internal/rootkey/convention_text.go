@@ -41,7 +41,7 @@ func findEarlierVersions(c *hotline.Convention, before []string, files ...string
 
 // writeChanges prints the heading of an amendment, and what it changes.
 func writeChanges(w io.Writer, b *codebook.Book, a *ceremony.Amendment) {
-	fmt.Fprintln(w, ceremony.Heading(b, a.Convention))
+	fmt.Fprintln(w, codebook.ConventionHeading(b, a.Convention))
 	for _, text := range a.Changes(b) {
 		fmt.Fprintln(w, "  "+text)
 	}
@@ -55,12 +55,12 @@ func writeTerms(w io.Writer, b *codebook.Book, c *hotline.Convention, a *ceremon
 	case a != nil:
 		writeChanges(w, b, a)
 	case c.Version > 1:
-		fmt.Fprintf(w, "%s\n  %s\n", ceremony.Heading(b, c), b.Text("convention.no-previous"))
+		fmt.Fprintf(w, "%s\n  %s\n", codebook.ConventionHeading(b, c), b.Text("convention.no-previous"))
 	default:
-		fmt.Fprintln(w, ceremony.Heading(b, c))
+		fmt.Fprintln(w, codebook.ConventionHeading(b, c))
 	}
 	if all || a == nil {
-		for _, x := range ceremony.Articles(b, c) {
+		for _, x := range codebook.Articles(b, c) {
 			if strings.Contains(x.Number, ".") {
 				fmt.Fprintf(w, "    %s  %s\n", x.Number, x.Text)
 			} else {

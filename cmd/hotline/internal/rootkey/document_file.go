@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -28,7 +29,7 @@ type documentSummary struct {
 	Missing []string       `json:"missing,omitempty"` // parties that have not signed
 	Content map[string]any `json:"content"`
 	// Articles and Changes are the terms of a convention in words, and what an amendment changes.
-	Articles []ceremony.Article `json:"articles,omitempty"`
+	Articles []codebook.Article `json:"articles,omitempty"`
 	Changes  []string           `json:"changes,omitempty"`
 	text     []byte
 }
@@ -68,7 +69,7 @@ func newConventionShowCmd(a *cli.App) *cobra.Command {
 		}
 		book := a.ReaderCodebook()
 		amendment := ceremony.UnverifiedAmendment(findEarlierVersions(c, *before, args[0]).Conventions, c, signers)
-		if v.Articles = ceremony.Articles(book, c); amendment != nil {
+		if v.Articles = codebook.Articles(book, c); amendment != nil {
 			v.Changes = amendment.Changes(book)
 		}
 		if !*asTOML {

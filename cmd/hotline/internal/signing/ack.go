@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -112,7 +113,7 @@ func acknowledgeCase(ctx context.Context, s *cli.Session, statement string, note
 
 func confirmReview(ctx context.Context, s *cli.Session, r *officer.BulkAck) error {
 	p := s.NewPrinter(s.Err)
-	confirm := func(_ *officer.Act, shown *officer.SigningReview) error {
+	confirm := func(_ *officer.Act, shown *review.Review) error {
 		p.WriteBulkAck(s.DescribeBulkAck(*p.Formatter(), r))
 		writeCautions(p, shown)
 		return s.PromptForYes(p.Say("review-confirm") + " ")
@@ -152,7 +153,7 @@ func acknowledge(ctx context.Context, s *cli.Session, id string, note *hotline.N
 	m.Seats = cmp.Or(seats, m.Seats)
 	h := &st.Header
 	p := s.NewPrinter(s.Err)
-	confirm := func(_ *officer.Act, r *officer.SigningReview) error {
+	confirm := func(_ *officer.Act, r *review.Review) error {
 		if confirmFirst {
 			p.WriteStatement(s.Documents, st, body)
 			p.WriteMeaning(h, body, nil)

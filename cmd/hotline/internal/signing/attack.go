@@ -8,8 +8,8 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // settleEnds asks which end is the attacker's wherever the facts contradict a row, and adds the
@@ -26,7 +26,7 @@ func settleEnds(ctx context.Context, s *cli.Session, k hotline.Kind, subjectID s
 	}
 }
 
-func promptEnds(s *cli.Session, a *officer.Attack, answers form.Answers) error {
+func promptEnds(s *cli.Session, a *guide.Attack, answers form.Answers) error {
 	b := s.ReaderCodebook()
 	list := a.Doubt.Answers(b, s.Convention().Suite)
 	var labels []string
@@ -49,7 +49,7 @@ type askedInstead struct {
 func (*askedInstead) Error() string { return "the officer has chosen a request instead of a warning" }
 
 // promptWhoIsAttacked asks whether a warning is the right act for rows that show an attack on us.
-func promptWhoIsAttacked(s *cli.Session, a *officer.Attack, subjectID string, answers form.Answers) error {
+func promptWhoIsAttacked(s *cli.Session, a *guide.Attack, subjectID string, answers form.Answers) error {
 	b := s.ReaderCodebook()
 	question := strings.Join([]string{a.Sentence(b), b.Text("write.check-we-are-attacked"), b.Text("write.attack-ask")}, "\n")
 	n, err := promptNumber(s, question,

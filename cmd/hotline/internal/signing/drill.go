@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -177,11 +178,11 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 			d := drill.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
-				d.Confirm = func(ctx context.Context, step *drill.Step, act *officer.Act) (officer.Consent, error) {
+				d.Confirm = func(ctx context.Context, step *drill.Step, act *officer.Act) (review.Consent, error) {
 					p := s.NewPrinter(s.Err)
 					r, err := act.Review(ctx, p.Formatter())
 					if err != nil {
-						return officer.Consent{}, err
+						return review.Consent{}, err
 					}
 					writeReview(p, r)
 					return s.ConsentAfter(r), s.PromptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ",

@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -41,7 +42,7 @@ func promptForm(ctx context.Context, s *cli.Session, f *form.Form, subjectID str
 	prepare := func() (*officer.Act, error) {
 		return PromptAnswers(ctx, s, p, f, subjectID, fromFlags, answers, askOptional)
 	}
-	confirm := func(a *officer.Act, r *officer.SigningReview) error {
+	confirm := func(a *officer.Act, r *review.Review) error {
 		writeStatement(ctx, s, p, a.Parts[0].Unsigned)
 		writeReview(p, r)
 		answer, err := s.PromptLine(questionToSign(s, p.Book, a.Parts[0].Message) + "  " + p.Text("terminal.more") + " ")

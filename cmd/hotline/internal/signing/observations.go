@@ -16,15 +16,15 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // TrafficFileFlag is the name of the flag that takes a file of observed attack traffic.
 const TrafficFileFlag = "observations"
 
-const maxRowsText = officer.MaxRowsText
+const maxRowsText = guide.MaxRowsText
 
 // RefusesContentLater reports whether a command takes a text that is too long, or in no known
 // encoding, as it is. A script's warning refuses it only after it has logged a detection.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -62,7 +63,7 @@ func newPictureSendCmd(a *cli.App, week *string) *cobra.Command {
 		m := s.Composer().Share(of, cli.PartyCodes(*to)...)
 		return consent{
 			prepare:    func() (*officer.Act, error) { return s.PrepareMessages(ctx, m) },
-			confirm:    func(_ *officer.Act, r *officer.SigningReview) error { return confirmSigning(s, p, m, r) },
+			confirm:    func(_ *officer.Act, r *review.Review) error { return confirmSigning(s, p, m, r) },
 			alwaysAsks: true,
 		}.send(ctx, s)
 	})

@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -77,7 +78,7 @@ func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*history.Draf
 	d, err := s.Reader().Draft(ctx, id)
 	if err == nil {
 		all, err := s.Reader().Drafts(ctx)
-		return append([]*history.Draft{d}, flood.ListsOf(d, all)...), err
+		return append([]*history.Draft{d}, compose.ListsReleasedWith(d, all)...), err
 	}
 	if code := hotline.Code(fault.Explain(err).Code); code != hotline.CodeNotFound && code != hotline.CodeDuplicate {
 		return nil, err // The id is that of a draft, so it must not release another.
@@ -107,7 +108,7 @@ func releaseDrafts(ctx context.Context, s *cli.Session, list []*history.Draft, y
 	if len(list) > 1 && list[0].Statement.Header.Kind == hotline.KindAlert {
 		question = p.Text("write.release-all", "officer", s.Self.Name)
 	}
-	confirm := func(a *officer.Act, r *officer.SigningReview) error {
+	confirm := func(a *officer.Act, r *review.Review) error {
 		writeRelease(ctx, s, p, a, r)
 		if yes {
 			return nil
@@ -132,7 +133,7 @@ func releaseDrafts(ctx context.Context, s *cli.Session, list []*history.Draft, y
 }
 
 // writeRelease prints the drafts of an act, each with its review.
-func writeRelease(ctx context.Context, s *cli.Session, p *terminal.Sheet, a *officer.Act, r *officer.SigningReview) {
+func writeRelease(ctx context.Context, s *cli.Session, p *terminal.Sheet, a *officer.Act, r *review.Review) {
 	for n, part := range a.Parts {
 		if n > 0 {
 			p.Line()
@@ -142,7 +143,7 @@ func writeRelease(ctx context.Context, s *cli.Session, p *terminal.Sheet, a *off
 }
 
 // writeDraftForReview prints a draft with its review, before the officer releases it.
-func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *history.Draft, r *officer.SigningReview) {
+func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *history.Draft, r *review.Review) {
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -13,7 +14,7 @@ import (
 // again.
 func resendLost(ctx context.Context, s *cli.Session, id, releaser string, yes bool) error {
 	prepare := func() (*officer.Act, error) { return s.PrepareResend(ctx, id, releaser) }
-	confirm := func(a *officer.Act, r *officer.SigningReview) error {
+	confirm := func(a *officer.Act, r *review.Review) error {
 		p := s.NewPrinter(s.Err)
 		for _, part := range a.Parts {
 			writeStatement(ctx, s, p, part.Unsigned)

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -23,7 +24,7 @@ type consent struct {
 	prepare func() (*officer.Act, error)
 	// confirm shows the act with its review, and fails unless the officer agrees. It returns
 	// errChange to have the act prepared again.
-	confirm func(*officer.Act, *officer.SigningReview) error
+	confirm func(*officer.Act, *review.Review) error
 	// alwaysAsks is set if the officer must confirm an act that has no serious caution too.
 	alwaysAsks bool
 	isUnread   bool // confirm asks nothing, as with --yes
@@ -33,7 +34,7 @@ var errChange = errors.New("the officer wants to change an answer")
 
 // sign prepares, reviews and signs an act. If that is out of date once a person has agreed, it says
 // why and asks again. After an error the act is nil unless it was tried.
-func (c consent) sign(ctx context.Context, s *cli.Session) (*officer.Act, *officer.SigningReview, error) {
+func (c consent) sign(ctx context.Context, s *cli.Session) (*officer.Act, *review.Review, error) {
 	p := s.NewPrinter(s.Err)
 	for {
 		a, err := c.prepare()
@@ -69,7 +70,7 @@ func (c consent) sign(ctx context.Context, s *cli.Session) (*officer.Act, *offic
 
 // needsNewReview reports whether a person has signed something that has changed since they read it,
 // and then tells them so.
-func needsNewReview(p *terminal.Sheet, given officer.Consent, err error) bool {
+func needsNewReview(p *terminal.Sheet, given review.Consent, err error) bool {
 	if err == nil || given.Shown == nil {
 		return false
 	}
@@ -83,8 +84,8 @@ func needsNewReview(p *terminal.Sheet, given officer.Consent, err error) bool {
 }
 
 // confirmStatement returns the confirm of an act that is one new statement.
-func confirmStatement(ctx context.Context, s *cli.Session) func(*officer.Act, *officer.SigningReview) error {
-	return func(a *officer.Act, r *officer.SigningReview) error {
+func confirmStatement(ctx context.Context, s *cli.Session) func(*officer.Act, *review.Review) error {
+	return func(a *officer.Act, r *review.Review) error {
 		p := s.NewPrinter(s.Err)
 		writeStatement(ctx, s, p, a.Parts[0].Unsigned)
 		return confirmSigning(s, p, a.Parts[0].Message, r)
@@ -101,12 +102,12 @@ func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *o
 }
 
 // writeReview prints who will be able to read the statements, and the cautions.
-func writeReview(p *terminal.Sheet, r *officer.SigningReview) {
+func writeReview(p *terminal.Sheet, r *review.Review) {
 	cli.WriteWrappedText(p, r.Readers...)
 	writeCautions(p, r)
 }
 
-func writeCautions(p *terminal.Sheet, r *officer.SigningReview) {
+func writeCautions(p *terminal.Sheet, r *review.Review) {
 	for _, c := range r.Cautions {
 		if cli.WriteWrappedText(p, c.Text); c.Next != "" {
 			p.Line("  " + codebook.Command(p.Book, c.Next))
@@ -133,7 +134,7 @@ func writeRetracted(ctx context.Context, s *cli.Session, p *terminal.Sheet, h *h
 }
 
 // confirmSigning shows the review of a message, and asks whether to sign and send it.
-func confirmSigning(s *cli.Session, p *terminal.Sheet, m *compose.Message, r *officer.SigningReview) error {
+func confirmSigning(s *cli.Session, p *terminal.Sheet, m *compose.Message, r *review.Review) error {
 	writeReview(p, r)
 	return s.PromptForYes(questionToSign(s, p.Book, m) + " ")
 }
@@ -163,7 +164,7 @@ func SignAndSend(ctx context.Context, s *cli.Session, m *compose.Message) error 
 
 // SendList is SignAndSend for our party's contacts or networks. The cautions say what changes.
 func SendList(ctx context.Context, s *cli.Session, prepare func() (*officer.Act, error)) error {
-	confirm := func(_ *officer.Act, r *officer.SigningReview) error {
+	confirm := func(_ *officer.Act, r *review.Review) error {
 		writeCautions(s.NewPrinter(s.Err), r)
 		return s.PromptForYes("Send it all the same? [y/N] ")
 	}

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -142,7 +143,7 @@ func explainMissingAddressee(s *cli.Session, w *officer.Warning, answers form.An
 // reviewedWarning is a warning with the review that was shown.
 type reviewedWarning struct {
 	*officer.Warning
-	review    *officer.SigningReview
+	review    *review.Review
 	subjectID string
 }
 
@@ -210,7 +211,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 			cli.WriteWrappedText(p, text)
 		}
 		if len(ask) == 0 && len(w.Steps) == 0 {
-			return &reviewedWarning{w, new(officer.SigningReview), subjectID}, nil
+			return &reviewedWarning{w, new(review.Review), subjectID}, nil
 		}
 		if len(ask) == 0 {
 			r, err := w.Review(ctx, p.Formatter())
@@ -335,7 +336,7 @@ func promptWarningSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet
 
 // writeWarningForReview prints a planned warning for review: each statement, then the consequences
 // of signing.
-func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.SigningReview) {
+func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *review.Review) {
 	for _, part := range w.TextsToReview(p.Formatter()) {
 		fmt.Fprintln(p)
 		p.Line(p.Signed(part.Header.Status), p.Precedence(part.Header.Precedence), part.Title)
@@ -379,7 +380,7 @@ func partialWarningError(w *officer.Warning, sent []*words.Sent, cause error) er
 }
 
 // showSentWarning prints where each statement of the warning now is, and what comes next.
-func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningReview, sent []*words.Sent) error {
+func showSentWarning(s *cli.Session, w *officer.Warning, r *review.Review, sent []*words.Sent) error {
 	s.CompareClocksAfter(sent)
 	all := slices.Concat(w.Done, w.Steps)
 	var statements []map[string]any

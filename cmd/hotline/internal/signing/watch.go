@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/flood"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -48,7 +49,7 @@ func NewWatch(s *cli.Session) *watch.Watch {
 	return watch.New(watch.Desk{Session: s.Session, Out: s.Out, Err: s.Err, JSON: s.JSON,
 		Convention: name, Unwatched: unwatched,
 		Book: s.ReaderCodebook(), NewSheet: s.NewPrinter, CommandFor: viewing.CommandFor,
-		WriteRelease: func(ctx context.Context, p *terminal.Sheet, a *officer.Act, r *officer.SigningReview) {
+		WriteRelease: func(ctx context.Context, p *terminal.Sheet, a *officer.Act, r *review.Review) {
 			writeRelease(ctx, s, p, a, r)
 		},
 		WriteTable: func(p *terminal.Sheet, t *flood.Table) { writeTable(s, p, t) },

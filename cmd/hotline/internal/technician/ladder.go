@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
@@ -136,7 +137,7 @@ func LoadLadder(a *cli.App, path string, compileContext ladder.Setting) (*hotlin
 		return nil, err
 	}
 	l, err := ladder.Compile(text, compileContext)
-	var faults ladder.Faults
+	var faults strict.Faults
 	if errors.As(err, &faults) && len(faults) > 1 && !a.JSON {
 		for _, f := range faults {
 			fmt.Fprint(a.Err, hotline.ErrorLine("hotline", fmt.Sprintf("%s: line %d: %s", path, f.Line, f.Text)))

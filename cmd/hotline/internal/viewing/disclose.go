@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
@@ -108,7 +109,7 @@ func checkDisclosure(a *cli.App, path, documentsPath string) error {
 		if err := s.Profile().Verify(st); err != nil {
 			return err
 		}
-		proof = words.Verified
+		proof = home.Verified
 	}
 	result := map[string]any{"header": words.JSONValue(st.Header), "id": st.ID.String(),
 		"body": words.BodyJSONValue(body), "signatures": proof, "commitment": "verified"}

@@ -3,14 +3,14 @@ package viewing
 import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
 
 // ShowSentStatements prints where a sent statement now is, and what follows for its case. The
 // JSON also has the cautions of the reviews that were shown.
-func ShowSentStatements(s *cli.Session, x *words.Sent, shown ...*officer.SigningReview) error {
+func ShowSentStatements(s *cli.Session, x *words.Sent, shown ...*review.Review) error {
 	all := append([]*words.Sent{x}, x.Further...)
 	s.CompareClocksAfter(all)
 	var views []map[string]any
@@ -53,8 +53,8 @@ func SentStatementJSON(x *words.Sent) map[string]any {
 }
 
 // CautionsJSON returns the value of the field "cautions", which is never null.
-func CautionsJSON(reviews ...*officer.SigningReview) []officer.Caution {
-	list := []officer.Caution{}
+func CautionsJSON(reviews ...*review.Review) []review.Caution {
+	list := []review.Caution{}
 	for _, r := range reviews {
 		list = append(list, r.Cautions...)
 	}

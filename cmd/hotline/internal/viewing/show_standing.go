@@ -90,7 +90,7 @@ func (x *Standing) correctionsSince() (list []*casefile.Correction) {
 }
 
 func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
-	return p.Formatter().Labelled(c.Label(), prose.OneLine(flood.WrongInFull(p.Book, c)))
+	return p.Formatter().Labelled(c.Label(), prose.OneLine(prose.WrongInFull(p.Book, c)))
 }
 
 // writeLists says how to get each list of sources in the case, the newest first. It begins with
@@ -127,7 +127,7 @@ func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {
 func (x *Standing) writeTakenOffLists(p *terminal.Sheet, except ...*casefile.Correction) {
 	for _, c := range x.corrections {
 		inRows, _ := c.Wrong()
-		if !slices.Contains(except, c) && len(flood.AllWrong(c)) > len(inRows) {
+		if !slices.Contains(except, c) && len(prose.AllWrong(c)) > len(inRows) {
 			cli.WriteWrappedText(p, whatWasWrong(p, c))
 		}
 	}

@@ -28,6 +28,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -79,10 +80,10 @@ type Screen struct {
 
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.BulkAck
-	draft  *history.Draft         // if not nil, the draft that is shown and will be released
-	flood  *flood.Release         // if not nil, all that is released together with draft
-	act    *officer.Act           // signs review, pending, or else a draft without a flood
-	shown  *officer.SigningReview // of act or flood
+	draft  *history.Draft // if not nil, the draft that is shown and will be released
+	flood  *flood.Release // if not nil, all that is released together with draft
+	act    *officer.Act   // signs review, pending, or else a draft without a flood
+	shown  *review.Review // of act or flood
 	// the item on panelTake, and the time of the status that it is from
 	taking     desk.Item
 	takingSeen hotline.Time
@@ -320,7 +321,7 @@ func (s *Screen) reviewAct(ctx context.Context, a *officer.Act) (err error) {
 
 // signAct signs the act whose review the officer has read.
 func (s *Screen) signAct(ctx context.Context) error {
-	return s.act.Sign(ctx, officer.Consent{Shown: s.shown})
+	return s.act.Sign(ctx, review.Consent{Shown: s.shown})
 }
 
 // handleSignKey handles a key on the signing panel. Enter signs and sends, once the end of the text

@@ -6,10 +6,11 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -47,7 +48,7 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	}
 	if err == nil && s.flood == nil {
 		all, _ := s.Reader().Drafts(ctx) // If they cannot be read, each list gets its own release.
-		err = s.reviewAct(ctx, s.PrepareRelease(append([]*history.Draft{d}, flood.ListsOf(d, all)...)...))
+		err = s.reviewAct(ctx, s.PrepareRelease(append([]*history.Draft{d}, compose.ListsReleasedWith(d, all)...)...))
 	}
 	if err != nil {
 		s.showError(err)
@@ -79,7 +80,7 @@ func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
 
 // releaseOpenFlood releases the drafts for many states, and names those whose statements have left.
 func (s *Screen) releaseOpenFlood(ctx context.Context) (string, error) {
-	if err := s.flood.Send(ctx, s.Session, officer.Consent{Shown: s.shown}); err != nil {
+	if err := s.flood.Send(ctx, s.Session, review.Consent{Shown: s.shown}); err != nil {
 		return "", err
 	}
 	var reached []string

@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 )
@@ -48,7 +49,7 @@ type Desk struct {
 	// CommandFor returns the command with which this officer does a task, or "".
 	CommandFor func(*words.Task) string
 	// WriteRelease prints the drafts of an act for their releaser, with their review.
-	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *officer.SigningReview)
+	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *review.Review)
 	// WriteTable prints the drafts that ask many states at once.
 	WriteTable func(*terminal.Sheet, *flood.Table)
 	// AddNumbers adds the peer's numbers to each item about which an officer has to telephone.

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 )
 
@@ -16,8 +15,8 @@ import (
 // asks for one thing.
 type Request struct {
 	// a command to propose; the leader adds time, seed and clock readings
-	Command *ledger.Command `cbor:"1,keyasint,omitempty"`
-	Deliver *link.Delivery  `cbor:"2,keyasint,omitempty"`
+	Command *ledger.Command   `cbor:"1,keyasint,omitempty"`
+	Deliver *hotline.Delivery `cbor:"2,keyasint,omitempty"`
 	// From is the party that sent the statement in the Deliver field.
 	From hotline.Party `cbor:"3,keyasint,omitempty"`
 	// asks for the node's time; the reply repeats this nonce

@@ -102,7 +102,7 @@ func (host) Greeting(context.Context, hotline.Party) *link.Hello {
 	return &link.Hello{Convention: hotline.ID{1}, ConventionVersion: 1, Directory: 1}
 }
 
-func (h host) Deliver(_ context.Context, _ hotline.Party, _ string, d *link.Delivery) *link.Answer {
+func (h host) Deliver(_ context.Context, _ hotline.Party, _ string, d *hotline.Delivery) *link.Answer {
 	return h(&link.Question{Deliver: d})
 }
 

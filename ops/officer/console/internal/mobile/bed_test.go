@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
@@ -211,7 +212,7 @@ func idsOf(list []statement) (ids []hotline.ID) {
 type fakeDesk struct {
 	state    State
 	board    Board
-	review   officer.SigningReview
+	review   review.Review
 	lockings uint64
 }
 
@@ -232,12 +233,12 @@ func (*fakeDesk) LayOut(_ *codebook.Book, _ *hotline.Statement, body hotline.Bod
 }
 
 func (d *fakeDesk) Review(_ context.Context, b *codebook.Book, draft *history.Draft) *DraftReview {
-	return &DraftReview{Readings: []Reading{d.LayOut(b, draft.Statement, draft.Body)}, SigningReview: new(d.review),
+	return &DraftReview{Readings: []Reading{d.LayOut(b, draft.Statement, draft.Body)}, Review: new(d.review),
 		Act: d.state.PrepareRelease(draft)}
 }
 
 func (d *fakeDesk) ReviewFlood(*codebook.Book, *flood.Table) *DraftReview {
-	return &DraftReview{SigningReview: new(d.review)}
+	return &DraftReview{Review: new(d.review)}
 }
 
 func (*fakeDesk) Addresses(*codebook.Book, []indicators.Listing) []AddressList { return nil }

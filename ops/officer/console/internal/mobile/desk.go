@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -85,10 +86,10 @@ type Reading struct {
 type DraftReview struct {
 	Readings []Reading    // of the draft, or of each different request of a flood
 	Act      *officer.Act // releases the draft; nil for a flood
-	*officer.SigningReview
-	Says        string            // one sentence that says what the officer signs
-	Readers     []string          // who may come to read the content
-	List, Grave []officer.Caution // the cautions above the draft, and those at the button
+	*review.Review
+	Says        string           // one sentence that says what the officer signs
+	Readers     []string         // who may come to read the content
+	List, Grave []review.Caution // the cautions above the draft, and those at the button
 }
 
 // AddressList holds the sources, the indicators or the targets of a case.

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -113,12 +114,12 @@ func (s *Site) release(ctx context.Context, c *call, shown *screen, d *deed) (*s
 	if again.draft == nil {
 		return again, nil
 	}
-	isNew := func(caution officer.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
+	isNew := func(caution review.Caution) bool { return shown.draft.Texts(caution.Code) == nil }
 	isSame := func(a, b *history.Draft) bool { return a.Statement.ID == b.Statement.ID }
 	hasOtherDrafts := !slices.EqualFunc(again.offers[0].drafts, d.drafts, isSame)
 	isChanged := hasOtherDrafts || slices.ContainsFunc(again.draft.Cautions, isNew)
 
-	given := officer.Consent{Shown: shown.draft.SigningReview}
+	given := review.Consent{Shown: shown.draft.Review}
 	var err error
 	switch {
 	case isChanged:

@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -54,14 +54,14 @@ func TestWhichDraftsATelephoneReleases(t *testing.T) {
 		change func(*bed, *words.Task)
 	}{
 		{"at the label", "", func(*bed, *words.Task) {}},
-		{"with a caution", "", func(b *bed, _ *words.Task) { b.desk.review.Cautions = []officer.Caution{{Code: "repeated"}} }},
+		{"with a caution", "", func(b *bed, _ *words.Task) { b.desk.review.Cautions = []review.Caution{{Code: "repeated"}} }},
 		{"not offered", "mobile.needs-desk", func(b *bed, _ *words.Task) { b.site.config.release = false }},
 		{"not allowed", "mobile.release-not-allowed", func(b *bed, _ *words.Task) { b.must(b.site.ForbidRelease(phoneID)) }},
 		{"handover", "mobile.needs-desk", func(_ *bed, d *words.Task) { d.Header.Kind = hotline.KindHandover }},
 		{"above the label", "mobile.draft-above-label", func(b *bed, _ *words.Task) { b.site.config.label = hotline.TLPGreen }},
 		{"cautions quote RED", "mobile.draft-above-label", func(b *bed, _ *words.Task) { b.desk.review.Label = hotline.TLPRed }},
 		{"refused at a desk too", "mobile.needs-desk", func(b *bed, _ *words.Task) {
-			b.desk.review.Cautions = []officer.Caution{{Code: "not-releasable"}}
+			b.desk.review.Cautions = []review.Caution{{Code: "not-releasable"}}
 		}},
 		{"in parts", "mobile.draft-in-parts", func(b *bed, d *words.Task) {
 			*d = b.draftInquiry(hotlinetest.In(someCase))
@@ -99,7 +99,7 @@ func TestReleaseChecksAgain(t *testing.T) {
 	}{
 		{"no change", "mobile.released", false, func(*bed) {}},
 		{"a caution has gone", "mobile.released", false, func(b *bed) { b.desk.review.Cautions = nil }},
-		{"another caution", "mobile.old-page", false, func(b *bed) { b.desk.review.Cautions = []officer.Caution{{Code: "new"}} }},
+		{"another caution", "mobile.old-page", false, func(b *bed) { b.desk.review.Cautions = []review.Caution{{Code: "new"}} }},
 		{"forbidden", "", false, func(b *bed) { b.must(b.site.ForbidRelease(phoneID)) }},
 		{"stricter label", "", false, func(b *bed) { b.desk.review.Label = hotline.TLPRed }},
 		{"withdrawn", "mobile.draft-gone", false, func(b *bed) { b.node.drafts = nil }},
@@ -108,7 +108,7 @@ func TestReleaseChecksAgain(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b := newBed(t, "R1")
-			b.desk.review.Cautions = []officer.Caution{{Code: "read"}}
+			b.desk.review.Cautions = []review.Caution{{Code: "read"}}
 			draft := b.draftInquiry()
 			shown := b.open(draft)
 			c.meanwhile(b)

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -141,7 +142,7 @@ func formatPeriod(first, last, now hotline.Time) string {
 // provider, on the word of one statement.
 func (s *trafficSummary) addFormats(i *session.Session, c *words.Case) {
 	e := s.Entry
-	if i.Reader().SignatureStatus(e.Statement) != words.Verified {
+	if i.Reader().SignatureStatus(e.Statement) != home.Verified {
 		return
 	}
 	add := func(format, query string) {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
@@ -167,7 +168,7 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 		f.Wrong = r.TakenBackIn(i, st)
 		f.Letter.Notes = append(f.Letter.Notes, f.Changes(r.Book)...)
 	}
-	if proof := i.Profile().SignatureStatus(st); proof != words.Verified {
+	if proof := i.Profile().SignatureStatus(st); proof != home.Verified {
 		f.Unproven = proof
 	}
 	f.Case = st.InCase()

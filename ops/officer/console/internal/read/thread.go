@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
@@ -369,7 +370,7 @@ func proofRows(r *web.Request, i *session.Session, e *words.Entry) []words.Row {
 // proofRowsSayVerified reports whether the rows of proofRows say that the signatures are valid.
 // Reading the row saves verifying them a second time.
 func proofRowsSayVerified(b *codebook.Book, proofs []words.Row) bool {
-	return proofs[0] == web.NewLocalTimeFields(b).AddProof(words.Verified).Rows[0]
+	return proofs[0] == web.NewLocalTimeFields(b).AddProof(home.Verified).Rows[0]
 }
 
 // layOutStatement lays out the content of a statement or draft as a message, without delivery marks
@@ -440,7 +441,7 @@ func (m *message) addForwarded(r *web.Request, i *session.Session, a *hotline.Ad
 		x := layOutStatement(r, i, st, body)
 		x.At, x.Heading = st.Header.Issued, r.Formatter().Headline(&st.Header, body, i.Party())
 		x.Fields = append(x.Fields, web.NewCardFields(r.Book).AddWithheld(e.Withheld()).Rows...)
-		x.Details, x.Unproven = rows[n:n+1], i.Profile().SignatureStatus(st) != words.Verified
+		x.Details, x.Unproven = rows[n:n+1], i.Profile().SignatureStatus(st) != home.Verified
 		if a.Adviser == i.Party() {
 			x.Points = append(pointsOfHeadline(r, &st.Header), x.Points...)
 		}

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -45,7 +46,7 @@ type waitingStatements struct {
 }
 
 // sign acknowledges the statements. After an error, another call continues with the rest.
-func (s *waitingStatements) sign(r *request, c *confirmation, given officer.Consent) error {
+func (s *waitingStatements) sign(r *request, c *confirmation, given review.Consent) error {
 	if err := s.review.Sign(r.Context(), given); err != nil {
 		c.in.ScheduleRefresh() // some may have been signed
 		return err

@@ -4,24 +4,24 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/review"
 )
 
 // cautions is the data of the templates "cautions" and "grave". The console adds none of its own.
 type cautions struct {
-	Instrument string            // for the link to an advance notice
-	List       []officer.Caution // shown above the statement
-	Grave      []officer.Caution // shown at the button
+	Instrument string           // for the link to an advance notice
+	List       []review.Caution // shown above the statement
+	Grave      []review.Caution // shown at the button
 }
 
 // showReview is newCautions for the review of a part. Signing that part then passes its doubts.
-func (r *request) showReview(of part, review *officer.SigningReview) cautions {
+func (r *request) showReview(of part, review *review.Review) cautions {
 	of.state().shown.Store(review)
 	return r.newCautions(review)
 }
 
 // newCautions returns the cautions of a review in the words of the desk.
-func (r *request) newCautions(review *officer.SigningReview) (c cautions) {
+func (r *request) newCautions(review *review.Review) (c cautions) {
 	c.Instrument = review.Instrument
 	for _, x := range review.Cautions {
 		if x.Text = codebook.Sentence(r.ShortenTimes(x.Text)); x.Grave() {
@@ -46,6 +46,6 @@ func (c *cautions) add(more cautions) {
 
 // without returns the cautions that a page does not show in a place of their own.
 func (c cautions) without(code string) cautions {
-	c.List = slices.DeleteFunc(slices.Clone(c.List), func(x officer.Caution) bool { return string(x.Code) == code })
+	c.List = slices.DeleteFunc(slices.Clone(c.List), func(x review.Caution) bool { return string(x.Code) == code })
 	return c
 }

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -18,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -135,7 +135,7 @@ func doorView(r *request) (*web.Response, error) {
 	return doorTemplate.Show(r.Translate("nav-attack"), d), nil
 }
 
-func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
+func (d *doorPage) addPaste(r *request, i *session.Session, a *guide.Attack) {
 	typed := d.Unsent.Answers
 	q := &guide.Question{Field: doorFields[0], Label: "write.warn-paste"}
 	d.Paste = r.newField(i, q, typed[q.Name])
@@ -150,10 +150,10 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 }
 
 // addNotices tells who has announced the traffic. The page has no label, so each names its own.
-func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack) {
+func (d *doorPage) addNotices(r *request, i *session.Session, a *guide.Attack) {
 	d.Notices.Instrument = i.Name
 	for _, remark := range words.NoticeRemarks(r.Formatter(), &a.Announced, hotline.TLPRed) {
-		c := officer.Caution{Code: "announced", Text: r.ShortenTimes(remark.Text)}
+		c := review.Caution{Code: "announced", Text: r.ShortenTimes(remark.Text)}
 		if !remark.Notice.IsZero() {
 			c.Notice = remark.Notice.String()
 		}
@@ -163,7 +163,7 @@ func (d *doorPage) addNotices(r *request, i *session.Session, a *officer.Attack)
 
 // addSameAttacks names the open and the recently ended attacks that blame one of the ends, so that
 // one attack gets one case. Real traffic never joins an exercise, where nobody would act on it.
-func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Attack) {
+func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *guide.Attack) {
 	ends := slices.Concat(a.Sources.Addresses, a.Targets.Addresses)
 	listed := i.CurrentStatus().Attacks
 	open := cases.AttacksListing(listed, ends)
@@ -203,7 +203,7 @@ func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Att
 	}
 }
 
-func newSameAttack(r *request, i *session.Session, a *officer.Attack, same cases.OtherAttack) sameAttack {
+func newSameAttack(r *request, i *session.Session, a *guide.Attack, same cases.OtherAttack) sameAttack {
 	x := sameAttack{SharedAttack: r.NewSharedAttack(i, same)}
 	subjects := subjectsOfAddition(same.File, i.Party())
 	isForOthers := func(s *casefile.Statement) bool {
@@ -221,7 +221,7 @@ func newSameAttack(r *request, i *session.Session, a *officer.Attack, same cases
 }
 
 // addActs offers what the officer's roles allow, and names who can do the rest.
-func (d *doorPage) addActs(r *request, i *session.Session, a *officer.Attack) {
+func (d *doorPage) addActs(r *request, i *session.Session, a *guide.Attack) {
 	for _, act := range acts {
 		choice := web.Option{Value: act.kind.String(), Text: r.Text(act.choice)}
 		switch to := i.Profile().FilterAddressable(a.Addressees(act.kind)); {
@@ -239,7 +239,7 @@ func (d *doorPage) addActs(r *request, i *session.Session, a *officer.Attack) {
 
 // addOtherConventions names the conventions that know more about the addresses than this one. It
 // proposes the first of them if no state lists an end here.
-func (d *doorPage) addOtherConventions(r *request, i *session.Session, a *officer.Attack) {
+func (d *doorPage) addOtherConventions(r *request, i *session.Session, a *guide.Attack) {
 	c := r.readClaims(i, slices.Concat(a.Sources.Addresses, a.Targets.Addresses))
 	news := slices.DeleteFunc(c.elsewhere, func(x claim) bool {
 		return slices.Contains(c.here, claim{i.Name, x.address, x.party})

@@ -8,10 +8,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/query"
 )
 
@@ -133,7 +133,7 @@ func (r *request) changeConvention(from *session.UnsentForm) (*web.Response, err
 // wouldTickWrongState reports whether the form of an act would tick the convention's only other
 // state, although the lists rule it out. A form does that because there is no other choice, but at
 // a desk with several conventions there is.
-func (r *request) wouldTickWrongState(i *session.Session, a *officer.Attack, act hotline.Kind) bool {
+func (r *request) wouldTickWrongState(i *session.Session, a *guide.Attack, act hotline.Kind) bool {
 	var choices []hotline.Party
 	for _, m := range i.Convention().Parties {
 		if m.Party != i.Party() && i.Convention().Carries(act, a.Status, i.Party(), m.Party) {

@@ -8,10 +8,10 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/guide"
 )
 
 // The names of the buttons of the template "ends".
@@ -43,7 +43,7 @@ type endsPart struct {
 }
 
 // newEndsPart returns nil if there is nothing to say. a may be nil.
-func (r *request) newEndsPart(i *session.Session, a *officer.Attack) *endsPart {
+func (r *request) newEndsPart(i *session.Session, a *guide.Attack) *endsPart {
 	if a == nil || len(a.Rows)+len(a.Named) == 0 {
 		return nil
 	}
@@ -66,7 +66,7 @@ func firstOf(list []string, most int, separator string) string {
 }
 
 // newEndsOfWarning is newEndsPart with the question that stops a warning about an attack on us.
-func (r *request) newEndsOfWarning(i *session.Session, a *officer.Attack, typed form.Answers) *endsPart {
+func (r *request) newEndsOfWarning(i *session.Session, a *guide.Attack, typed form.Answers) *endsPart {
 	p := r.newEndsPart(i, a)
 	if p == nil || p.Asks || !a.OnUs {
 		return p

@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -275,7 +275,7 @@ func (p *plannedFlood) signsFor(r *request) (id hotline.ID) {
 
 // sign signs or releases the lines that were ticked in the review, and still are. Its review is
 // made with the plan and never renewed, so the consent is that of the plan.
-func (p *plannedFlood) sign(r *request, s *confirmation, _ officer.Consent) error {
+func (p *plannedFlood) sign(r *request, s *confirmation, _ review.Consent) error {
 	ticked := r.postedStates()
 	if !slices.ContainsFunc(p.Ticked(), func(l *flood.Line) bool { return slices.Contains(ticked, l.Party) }) {
 		return fault.SayWrong("", "choose")
@@ -290,7 +290,7 @@ func (p *plannedFlood) sign(r *request, s *confirmation, _ officer.Consent) erro
 	if p.release != nil {
 		send = p.release.Send
 	}
-	if err := send(ctx, s.in.Session, officer.Consent{Shown: p.Review}); err != nil {
+	if err := send(ctx, s.in.Session, review.Consent{Shown: p.Review}); err != nil {
 		return err
 	}
 	var sent []*words.Sent

@@ -178,7 +178,7 @@ func (d *formPage) addEnds(r *request, i *session.Session) {
 }
 
 // attackInForm returns nil if the subject cannot be read, which the form reports itself.
-func (r *request) attackInForm(i *session.Session, f *form.Form, u *session.UnsentForm) *officer.Attack {
+func (r *request) attackInForm(i *session.Session, f *form.Form, u *session.UnsentForm) *guide.Attack {
 	about := u.About
 	if f.Kind == hotline.KindSupplement {
 		about = "" // It is no hit.

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 )
 
 // release is the act of countersigning a colleague's draft, and any list that goes with it.
@@ -46,7 +47,7 @@ func (a *release) layOut(r *request, i *session.Session, frame signingPage) (*co
 }
 
 // layOutDraft shows a draft as it will be once this officer has signed.
-func (r *request) layOutDraft(i *session.Session, d *history.Draft, review *officer.SigningReview, frame signingPage) *confirmationPage {
+func (r *request) layOutDraft(i *session.Session, d *history.Draft, review *review.Review, frame signingPage) *confirmationPage {
 	st := d.Whole()
 	st.Signed++
 	fields := web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, st, d.Body)
@@ -62,7 +63,7 @@ func (r *request) layOutDraft(i *session.Session, d *history.Draft, review *offi
 
 func (a *release) parts() []part { return []part{a} }
 
-func (a *release) sign(r *request, c *confirmation, given officer.Consent) error {
+func (a *release) sign(r *request, c *confirmation, given review.Consent) error {
 	err := a.act.Sign(r.Context(), given)
 	if sent := a.act.Sent(); sent != nil {
 		c.in.NoteSigning(sent.All()...)
@@ -94,7 +95,7 @@ func MobileReview(in *web.Request, i *session.Session, d *history.Draft) *mobile
 	r, a := &request{Request: in}, i.PrepareRelease(d)
 	review, _ := a.Review(r.Context(), r.Formatter()) // that of a release never fails
 	page := r.layOutDraft(i, d, review, signingPage{})
-	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, Act: a, SigningReview: review,
+	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, Act: a, Review: review,
 		Says: page.Says, Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
 }
 
@@ -102,7 +103,7 @@ func MobileReview(in *web.Request, i *session.Session, d *history.Draft) *mobile
 func MobileFloodReview(in *web.Request, i *session.Session, t *flood.Table) *mobile.DraftReview {
 	r := &request{Request: in}
 	cautions := r.newCautions(t.Review)
-	review := &mobile.DraftReview{SigningReview: t.Review, Readers: r.CapitalizeAndShortenTimes(t.Review.Readers),
+	review := &mobile.DraftReview{Review: t.Review, Readers: r.CapitalizeAndShortenTimes(t.Review.Readers),
 		List: cautions.List, Grave: cautions.Grave}
 	for _, letter := range r.floodWordings(i, t) {
 		review.Readings = append(review.Readings, letter.ForTelephone())

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -76,7 +77,7 @@ func (a *resend) show(r *request, c *confirmation, frame signingPage) *web.Respo
 
 func (a *resend) parts() []part { return []part{a} }
 
-func (a *resend) sign(r *request, c *confirmation, given officer.Consent) error {
+func (a *resend) sign(r *request, c *confirmation, given review.Consent) error {
 	err := a.act.Sign(r.Context(), given)
 	if sent := a.act.Sent(); sent != nil {
 		c.in.NoteSigning(sent.All()...)

@@ -6,11 +6,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -68,7 +68,7 @@ func (r *request) newRetractedStatement(i *session.Session, id hotline.ID) *retr
 
 // newConfirmationPage lays out a single statement or draft for signing. fields has its rows.
 func (r *request) newConfirmationPage(i *session.Session, h *hotline.Header, body hotline.Body, fields *words.Fields,
-	review *officer.SigningReview, frame signingPage) *confirmationPage {
+	review *review.Review, frame signingPage) *confirmationPage {
 	l := r.NewStatementLayout(r.Book, h, body, fields.AddDisclaimers(h, body, nil).Rows, i.Party())
 	d := &confirmationPage{
 		signingPage: frame, Letter: l, Answers: r.RepliedToExcerpt(i, h),

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/review"
 )
 
 // What is signed is what was shown. An act is prepared once and kept in a confirmation. Its review
@@ -47,7 +48,7 @@ func (r *request) signParts(c *confirmation) error {
 		if p.done {
 			continue
 		}
-		if err := x.sign(r, c, officer.Consent{Shown: p.shown.Load()}); err != nil {
+		if err := x.sign(r, c, review.Consent{Shown: p.shown.Load()}); err != nil {
 			return err
 		}
 		p.done = true
@@ -106,7 +107,7 @@ func (fromButton) revise(r *request, c *confirmation) (*web.Response, error) {
 		if !isNew {
 			return web.Redirect(c.path()), nil
 		}
-		if review, err := s.review(r); err != nil || review.Asks(officer.Consent{}) {
+		if found, err := s.review(r); err != nil || found.Asks(review.Consent{}) {
 			return web.Redirect(c.path()), nil
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 )
 
 // Signing holds what waits for the officer's signature.
@@ -84,7 +84,7 @@ type act interface {
 type part interface {
 	state() *progress
 	// sign signs and sends the part. It is not called again after it has succeeded.
-	sign(r *request, c *confirmation, given officer.Consent) error
+	sign(r *request, c *confirmation, given review.Consent) error
 }
 
 func partsOf[P part](list []P) (parts []part) {
@@ -97,7 +97,7 @@ func partsOf[P part](list []P) (parts []part) {
 // progress says how far a part has come.
 type progress struct {
 	// shown is the review that the officer last saw, or nil. Signing passes its doubts.
-	shown atomic.Pointer[officer.SigningReview]
+	shown atomic.Pointer[review.Review]
 	done  bool
 }
 

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 )
 
 // newStatement is a statement of this officer, exactly as it will be signed.
@@ -53,7 +54,7 @@ func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, 
 }
 
 // review reviews the statement as things are now.
-func (s *newStatement) review(r *request) (*officer.SigningReview, error) {
+func (s *newStatement) review(r *request) (*review.Review, error) {
 	return s.act.Review(r.Context(), r.Formatter())
 }
 
@@ -71,7 +72,7 @@ func (s *newStatement) layOut(r *request, i *session.Session, frame signingPage)
 	return page, nil
 }
 
-func (s *newStatement) sign(r *request, c *confirmation, given officer.Consent) error {
+func (s *newStatement) sign(r *request, c *confirmation, given review.Consent) error {
 	if err := s.act.Sign(r.Context(), given); err != nil {
 		return err
 	}

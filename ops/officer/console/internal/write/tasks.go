@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/flood"
@@ -96,7 +97,7 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 	released := []*history.Draft{d}
 	if d.Statement.Header.Kind == hotline.KindInquiry { // A corrected request of a flood has new lists.
 		drafts, _ := i.Reader().Drafts(r.Context()) // If they cannot be read, each list gets its own release.
-		released = append(released, flood.ListsOf(d, drafts)...)
+		released = append(released, compose.ListsReleasedWith(d, drafts)...)
 	}
 	return r.storeConfirmationAndRedirect(i, &release{act: i.PrepareRelease(released...)}), nil
 }

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -101,7 +102,7 @@ type addressedAlert struct {
 }
 
 // newWarningReview lays out every statement of a warning, and all that follows from signing them.
-func (r *request) newWarningReview(i *session.Session, w *plannedWarning, review *officer.SigningReview,
+func (r *request) newWarningReview(i *session.Session, w *plannedWarning, review *review.Review,
 	frame signingPage) *warningReviewPage {
 	p := r.Formatter()
 	d := &warningReviewPage{signingPage: frame, Follows: r.describeSigningEffects(w.Warning),

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 )
 
 // warningFields lists the answers of a warning at this desk.
@@ -78,7 +79,7 @@ func (w *plannedWarning) needs(bool) query.Needs { return officer.NeedsOfWarning
 
 func (w *plannedWarning) outcome(_ *request, c *confirmation) string { return c.in.CaseURL(*w.Case) }
 
-func (w *plannedWarning) sign(r *request, c *confirmation, given officer.Consent) error {
+func (w *plannedWarning) sign(r *request, c *confirmation, given review.Consent) error {
 	if err := c.in.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
 		return err
 	}
