@@ -42,6 +42,8 @@ var byHand = map[string]bool{
 	"name the directory, mail or archive that holds them":                          true, "its PIN comes from passphrase in ID": true,
 	"run hotlined recover on the node: it prints the next step": true,
 	"update hotlined on the nodes of your group":                true, "see ID --help": true,
+	"without --min-count, the command shows the counts": true, "the drafter gives it with --server": true,
+	"run the command without that answer, and give the --lines that it then shows": true,
 	"make the report without notes":                                true,
 	"read the notes of the case before you write this one again":   true,
 	"ask an operator, releaser, liaison or authority":              true,
@@ -176,9 +178,11 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 		name := ""
 		switch f := n.Fun.(type) {
 		case *ast.Ident:
-			name = f.Name
+			if f.Name != "add" { // only the archive's method of that name takes a hint
+				name = f.Name
+			}
 		case *ast.SelectorExpr:
-			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "failure" || of.Name == "a") {
+			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "fault" || of.Name == "a") {
 				// a is the archive
 				name = f.Sel.Name
 			}

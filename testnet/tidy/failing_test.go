@@ -104,6 +104,15 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"a/A.md": "[x](B.md)", "B.md": ""}, "a/A.md: there is no file a/B.md"},
 		{fixture{"A.md": "[x](#gone)\n```\n# gone\n```\n"}, "A.md has no section #gone"},
 	},
+	"paths in documents exist": {
+		{fixture{"HACKING.md": "`ops/a`, `ops/a/a.go`, `ops/a/KIND.go`", "ops/a/a.go": "package a\n"}, ""},
+		{fixture{"HACKING.md": "`ops/a`", "ops/ab/a.go": "package ab\n"}, "there is no ops/a"},
+	},
+	"each package has one comment": {
+		{fixture{"a/a.go": "// Package a adds.\npackage a\n", "a/b.go": "// Sums.\n\npackage a\n"}, ""},
+		{fixture{"a/a.go": "package a\n"}, "a: has 0 package comments"},
+		{fixture{"a/a.go": "// Package a adds.\npackage a\n", "a/b.go": "// Sums.\npackage a\n"}, "has 2"},
+	},
 	"commands that choose tests find them": {
 		{fixture{"a/a_test.go": oneTest, "A.md": "`go test ./a -run 'One\\|^TestO/sub'`\n```\ngo test ./... -run '^$'\n```"}, ""},
 		{fixture{"a/a_test.go": oneTest, "A.md": "`go test ./b -run One`"}, "A.md: One matches no test"},

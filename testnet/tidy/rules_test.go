@@ -88,6 +88,8 @@ var rules = []rule{
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
 	{"links between documents lead somewhere", checkLinks},
+	{"paths in documents exist", checkPaths},
+	{"each package has one comment", checkPackageComments},
 	{"commands that choose tests find them", checkTestCommands},
 }
 

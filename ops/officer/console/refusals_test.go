@@ -214,7 +214,7 @@ func refusalOf(n ast.Node) (*ast.CallExpr, string) {
 	case *ast.Ident:
 		name = f.Name
 	case *ast.SelectorExpr:
-		if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "failure") || f.Sel.Name == "WriteRefusal" {
+		if of, ok := f.X.(*ast.Ident); ok && of.Name == "fault" || f.Sel.Name == "WriteRefusal" {
 			name = f.Sel.Name
 		}
 	}

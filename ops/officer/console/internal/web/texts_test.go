@@ -102,7 +102,7 @@ func checkGoCall(call *ast.CallExpr) error {
 		return checkText(literals[0], literals[1:])
 	}
 	table, ok := tablesOfMethods[method.Sel.Name]
-	if receiver, _ := method.X.(*ast.Ident); !ok || receiver != nil && slices.Contains([]string{"officer", "prose"}, receiver.Name) {
+	if receiver, _ := method.X.(*ast.Ident); !ok || receiver != nil && slices.Contains([]string{"fault", "prose"}, receiver.Name) {
 		return nil // The functions of these packages only have the same names.
 	}
 	if sum, ok := call.Args[0].(*ast.BinaryExpr); ok && literalOf(sum.X) != "" {
