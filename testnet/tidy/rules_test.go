@@ -194,9 +194,6 @@ func covers(name, dir string) bool {
 	return dir == name || (strings.HasSuffix(name, "/") && strings.HasPrefix(dir, name))
 }
 
-
-
-
 func importPath(spec *ast.ImportSpec) string {
 	name, err := strconv.Unquote(spec.Path.Value)
 	if err != nil {
