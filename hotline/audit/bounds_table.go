@@ -1,5 +1,3 @@
-// Package audit finds, for each entry of a log, the span in which it must have been logged
-// (SPEC §7.10). The judge decides which signatures count, and enters them in a [boundsTable].
 package audit
 
 import (
@@ -9,8 +7,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// EntryBounds holds the times between which an entry was logged, and whose signatures prove them. A time
-// is 0 if no signature bounds it.
+// EntryBounds holds the times between which an entry was logged, and whose signatures prove them. A
+// time is 0 if no signature bounds it.
 type EntryBounds struct {
 	After    hotline.Time
 	AfterBy  hotline.Party
@@ -18,7 +16,9 @@ type EntryBounds struct {
 	BeforeBy hotline.Party
 }
 
-// boundsTable holds the bounds of every entry of one export, in a temporary file.
+// boundsTable finds, for each entry of one export, the span in which it must have been logged
+// (SPEC §7.10), and holds these bounds in a temporary file. time_bounds.go decides which signatures
+// count, and enters them here.
 type boundsTable struct {
 	size    uint64
 	leaves  leafArray
@@ -32,7 +32,7 @@ type leaf struct {
 	afterBy, beforeBy uint32
 }
 
-// leafArray hides a spill.Array from the packages that name boundsTable.
+// leafArray hides a spill.Array from the packages that can reach a boundsTable.
 type leafArray interface {
 	At(index uint64) (leaf, error)
 	Update(index uint64, modify func(*leaf)) error

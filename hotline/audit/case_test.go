@@ -252,8 +252,8 @@ func TestCaseExportTakesSequencesAsGiven(t *testing.T) {
 	wantCodes(t, audited(t, caseOf(t, a.exportOf(entries), alert)), "decision-differs@XA")
 }
 
-// Promise: WriteCase refuses a name that is no case of the export, and writes nothing. An entry of
-// another case in a case export is a difference.
+// Promise: WriteCaseExport refuses a name that is no case of the export, and writes nothing. An
+// entry of another case in a case export is a difference.
 func TestCaseExportRefuses(t *testing.T) {
 	t.Parallel()
 	w, st := shortStory(t, "one")

@@ -1,4 +1,3 @@
-// Package audit formats times, durations and shares for the English texts of an audit.
 package audit
 
 import (
@@ -7,6 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// This file formats times, durations and shares for the English texts of an audit.
 
 // FormatTime returns a time for display, UTC with milliseconds.
 func FormatTime(t hotline.Time) string {

@@ -26,7 +26,7 @@ func partialExportScope(h *export.Head) *ledger.Part {
 		part.Parties = map[hotline.Party]bool{h.Party: true, h.With: true}
 	}
 	if h.Kind == export.Case {
-		id, _ := export.ParseCase(h.Case) // ParseHead has validated the case name
+		id, _ := export.ParseCase(h.Case) // export.ParseHead has validated the case name
 		part.Case = &id
 	}
 	return part

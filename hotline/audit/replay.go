@@ -40,8 +40,8 @@ type Options struct {
 	// Proofs is the directory for proofs of forks, created if missing. If it is empty, none are
 	// written. Each file proves one fork to a reader who has no export (SPEC §7.11).
 	Proofs string
-	// Forks lists files that prove a fork, such as Gathered.Forks. Each is reported like a fork that
-	// the exports show. A dossier takes none.
+	// Forks lists files that prove a fork, such as export.Gathered.Forks. Each is reported like a
+	// fork that the exports show. A dossier takes none.
 	Forks []string
 	// Archives holds, for parties without a log, the directories of the archives that they show
 	// (SPEC §5.5 rule 9).
@@ -63,8 +63,9 @@ type Options struct {
 // ProgressEvery is the number of leaves between two calls of Options.Progress.
 const ProgressEvery = 256
 
-// Replay audits the exports in dirs. An error wraps ErrUnusable if an export cannot be judged; any
-// other error is a fault of this machine, or comes from ctx. The caller closes the report.
+// Replay audits the exports in dirs. An error wraps export.ErrUnusable if an export cannot be
+// judged; any other error is a fault of this machine, or comes from ctx. The caller closes the
+// report.
 func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 	open, err := export.OpenAll(dirs)
 	if err != nil {

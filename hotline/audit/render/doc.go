@@ -1,5 +1,6 @@
-// Package render prints the results of packages judge and tally as text, JSON, CSV and HTML. It
-// opens no export and decides nothing.
+// Package render prints the results of packages audit and tally as text, JSON, CSV and HTML. It
+// opens no export and decides nothing. Start with [WriteReport] for text, and [WriteHTMLReport] for
+// a page.
 //
 // Text output is English; the HTML reports (html*.go) are translated through the codebook. Text
 // from parties is untrusted, and is escaped for each format.

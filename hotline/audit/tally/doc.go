@@ -6,8 +6,8 @@
 //
 // One conclusion serves every output (conduct.go; SPEC §10.8). It is a list of findings for each
 // party, and render only words it. What a party signed counts in whichever log it is found
-// (audit/internal/judge/admission.go, audit/internal/judge/acts.go), so withholding a log hides
-// little. A dossier keeps each log's own verdicts, because every release compares them.
+// (admission.go and acts.go in package audit), so withholding a log hides little. A dossier keeps
+// each log's own verdicts, because every release compares them.
 //
 // Reports and reviews begin with the same counts of warnings and requests to stop (stops.go). A
 // report adds the attacks (attacks.go) and a table of the parties (standing.go).

@@ -1,4 +1,3 @@
-// Package tally computes exact percentiles of more delays than memory can hold.
 package tally
 
 import (
@@ -8,7 +7,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// Delays collects the delays of numbered groups.
+// Delays collects the delays of numbered groups. It computes exact percentiles of more delays than
+// memory can hold.
 type Delays struct {
 	all    spill.Sorted[delay]
 	counts []uint64 // number of values in each group
