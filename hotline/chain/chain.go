@@ -1,5 +1,8 @@
-// Package chain reads a folder of signed documents, and verifies each against those before it (SPEC
-// §5). It stands apart from package ceremony so that the auditor need not link the ceremony of
+// Package chain reads a folder of signed documents, and verifies each against those before it
+// (SPEC §5). Start with [Open], which returns a [Set]. [LastReplacement] says who named a party's
+// root key.
+//
+// The package stands apart from package ceremony so that the auditor need not link the ceremony of
 // keys.
 package chain
 

@@ -1,5 +1,3 @@
-// Package codebook puts a convention into numbered sentences, and says which of them an amendment
-// changes. Signers and auditors share it, so that both read the same words.
 package codebook
 
 import (
@@ -13,6 +11,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
+// This file puts a convention into numbered sentences, and says which of them an amendment changes.
+// Signers and auditors share it, so that both read the same words.
+
 // Article is one numbered term of a convention, in words. A number means the same subject in every
 // convention and language, so that states can cite it.
 type Article struct {
@@ -20,8 +21,8 @@ type Article struct {
 	Text   string `json:"text"`
 }
 
-// Articles returns all that a version agrees, in the language of b, except what ConventionHeading says.
-// Changes compares these texts, so every signed field must show in them, and exactly.
+// Articles returns all that a version agrees, in the language of b, except what ConventionHeading
+// says. ChangedArticles compares these texts, so every signed field must show in them, and exactly.
 func Articles(b *Book, c *hotline.Convention) []Article {
 	w, t := &articleWriter{book: b}, &c.Terms
 	w.add("name", "name", c.Name, "suite", fmt.Sprint(c.Suite), "profile", t.Profile)
@@ -73,8 +74,8 @@ func ConventionHeading(b *Book, c *hotline.Convention) string {
 		"time", validFrom.Format("2006-01-02 15:04:05 UTC"))
 }
 
-// ChangedArticles returns a sentence for each article that differs between two versions, or one which says
-// that none does.
+// ChangedArticles returns a sentence for each article that differs between two versions, or one
+// which says that none does.
 func ChangedArticles(b *Book, previous, next *hotline.Convention) (list []string) {
 	w, before := &articleWriter{book: b}, Articles(b, previous)
 	say := func(name string, x Article) { list = append(list, w.text(name, "number", x.Number, "text", x.Text)) }

@@ -4,8 +4,9 @@
 //
 // Start with [Open], which returns the [Book], or message catalogue, of a language. [Book.Word],
 // [Book.Fixed] and [Book.Say] render codes, fixed texts and sentences; [MarkOf] returns the symbol
-// and colour of a status. The texts are embedded from text/LANGUAGE.toml, one line per code. The
-// package's tests fail if a language lacks a text or uses different placeholders.
+// and colour of a status. [Articles] puts a whole convention into sentences. The texts are embedded
+// from text/LANGUAGE.toml, one line per code. The package's tests fail if a language lacks a text
+// or uses different placeholders.
 package codebook
 
 import (

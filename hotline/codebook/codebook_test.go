@@ -98,7 +98,7 @@ func coded(t *testing.T) map[Key]string {
 	return want
 }
 
-// situationCodes returns the codes from which package situation makes keys, by their prefix.
+// situationCodes returns the codes from which package board makes keys, by their prefix.
 func situationCodes(t *testing.T) map[string][]string {
 	t.Helper()
 	const dir = "../../ops/officer/board/"

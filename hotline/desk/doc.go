@@ -19,11 +19,11 @@
 // # Stale answers
 //
 // A node that cannot catch up, or lacks part of its log, marks each answer as stale
-// (node/internal/desks/dispatcher.go). The leader confirms with a quorum that it still leads, so a
-// deposed one marks its answers too. Every request of every desk passes exchange in failover.go,
-// which then probes the other nodes and moves to a current one. If there is none, the answer
-// counts, and its mark goes into the request's context (desk.TrackStale). A command, a page of the
-// console and client.Read each look there once, so no query needs code for it.
+// (ops/node/internal/desks/dispatcher.go). The leader confirms with a quorum that it still leads,
+// so a deposed one marks its answers too. Every request of every desk passes exchange in
+// failover.go, which then probes the other nodes and moves to a current one. If there is none, the
+// answer counts, and its mark goes into the request's context (desk.TrackStale). A command, a page
+// of the console and client.Read each look there once, so no query needs code for it.
 //
 // An officer's watch also leaves a node that sends no packet for a second.
 //

@@ -1,6 +1,7 @@
 // Package files stores sealed (encrypted) attachments in a directory next to the log (SPEC §9.9). A
 // file is appended to piece by piece until it is complete, and is named by the SHA-256 of its
-// content. The package never decrypts a file and has no retention policy of its own.
+// content. The package never decrypts a file and has no retention policy of its own. Start with
+// [Folder].
 package files
 
 import (

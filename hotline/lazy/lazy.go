@@ -1,6 +1,6 @@
 // Package lazy compiles regular expressions at their first use. If package variables held compiled
 // expressions, a program would compile all of them at each start, although one command needs only a
-// few.
+// few. [Regexp] returns such an expression.
 package lazy
 
 import (

@@ -1,8 +1,8 @@
-// Package ready holds what "hotline node list" and "hotline officer list" need from a node,
-// besides its status and its readiness report. It names channels, but never an officer's address.
 package ready
 
 // NodeDetails is what the answering node knows about the other nodes and about its own channels.
+// "hotline node list" and "hotline officer list" need it besides the node's status and its
+// readiness report. It names channels, but never an officer's address.
 type NodeDetails struct {
 	// Lags says, by node, how many entries its log was behind the longest one at the last poll. A
 	// node that did not answer that poll is left out.

@@ -1,14 +1,13 @@
-// Package ready describes when officers' desks last connected to a group, and which of our
-// directories each has had the chance to fetch.
-//
-// This is not in the log, because a new command would close the way back to the last release. Each
-// node keeps a Visits in a file, and merges into it those of the other nodes. All values only grow,
-// so the order of the merges does not matter.
 package ready
 
 import "example.org/hotline/hotline"
 
-// Visits is what one node knows about the visits of desks to its group.
+// Visits is what one node knows about when officers' desks last connected to its group, and which
+// of our directories each has had the chance to fetch.
+//
+// This is not in the log, because a new command would close the way back to the last release. Each
+// node keeps a Visits in a file, and merges into it those of the other nodes. All values only grow,
+// so the order of the merges does not matter.
 type Visits struct {
 	// Assumed is the number of a directory that every desk is assumed to hold. It was our newest
 	// when some node still kept no record, so nothing is known about the visits until then. It is 0

@@ -61,3 +61,20 @@ func AddContact(l *hotline.Ladder, officer string, channels []string) {
 	l.Contacts = append(l.Contacts, hotline.Reach{Officer: officer, Channels: channels})
 	slices.SortFunc(l.Contacts, func(a, b hotline.Reach) int { return strings.Compare(a.Officer, b.Officer) })
 }
+
+// OnCallAmong returns those of the officers who have a planned watch at a time. A desk asks it
+// about the colleagues who could sign second. Hours without a plan put nobody on call, and neither
+// does a nil ladder.
+func OnCallAmong(officers []string, l *hotline.Ladder, now hotline.Time) (names []string) {
+	if l == nil {
+		return nil
+	}
+	for _, r := range Unpack(l, now) {
+		for _, w := range r.Between(now, now+1) {
+			if !w.Unplanned {
+				names = append(names, w.Officers...)
+			}
+		}
+	}
+	return slices.DeleteFunc(Names(names), func(name string) bool { return !slices.Contains(officers, name) })
+}

@@ -1,6 +1,7 @@
 // Package spelling normalises texts that a person reads as the same, but whose characters differ. A
 // search for addresses in the result then finds those that a reader would see. It also says which
-// characters are printable, in a way that does not depend on the version of Go.
+// characters are printable, in a way that does not depend on the version of Go. [Plain] does the
+// first, and [IsPrintable] the second.
 package spelling
 
 import (

@@ -4,7 +4,7 @@
 // Start with [Store]. Raft calls its Apply, Snapshot and Restore methods (apply.go). When a
 // snapshot puts the state ahead of the files, the missing entries are fetched from another node
 // (history.go). An index finds statements by id and kind (index.go), and recent commands are cached
-// in memory (recent.go).
+// in memory (recent.go). search.go has the searches by id, time and position.
 //
 // # Durability
 //

@@ -15,8 +15,8 @@ import (
 // probesPerTimeout is the number of datagrams that QUIC sends when an acknowledgement is overdue.
 const probesPerTimeout = 2
 
-// ShapedConn observes the packets of one QUIC connection by acting as its qlog trace. A nil ShapedConn is
-// valid: it treats the line as wide and shapes nothing.
+// ShapedConn observes the packets of one QUIC connection by acting as its qlog trace. A nil
+// ShapedConn is valid: it treats the line as wide and shapes nothing.
 type ShapedConn struct {
 	shaper *Shaper
 	addr   netip.AddrPort
@@ -30,7 +30,8 @@ type ShapedConn struct {
 	idleSince  time.Time // when the last awaited exchange ended
 }
 
-// Shaped returns the ShapedConn that follows a connection, or nil if it was opened without [Shaper.Trace].
+// Shaped returns the ShapedConn that follows a connection, or nil if it was opened without
+// [Shaper.Trace].
 func Shaped(conn *quic.Conn) *ShapedConn {
 	c, _ := conn.QlogTrace().(*ShapedConn)
 	return c

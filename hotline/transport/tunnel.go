@@ -1,5 +1,3 @@
-// Package transport opens TCP connections through an HTTP proxy (RFC 9110, section 9.3.6), for the
-// lines between nodes, for desks and for page channels.
 package transport
 
 import (
@@ -17,6 +15,9 @@ import (
 	"time"
 )
 
+// This file opens TCP connections through an HTTP proxy (RFC 9110, section 9.3.6), for the lines
+// between nodes, for desks and for page channels.
+
 // TunnelReason says why there is no tunnel.
 type TunnelReason string
 
@@ -30,8 +31,8 @@ const (
 	TunnelFailed      TunnelReason = "the proxy cannot reach the server"
 )
 
-// TunnelError is the type of all errors of [DialTunnel]. It never quotes the proxy's response, which might
-// repeat the password.
+// TunnelError is the type of all errors of [DialTunnel]. It never quotes the proxy's response,
+// which might repeat the password.
 type TunnelError struct {
 	Reason TunnelReason
 	Status int // of the proxy's response; 0 if there was none
@@ -50,13 +51,14 @@ func (e *TunnelError) Unwrap() error { return e.err }
 // maxHeader limits the head of a proxy's response, in bytes.
 const maxHeader = 16 << 10
 
-// DialTunnel returns a connection to addr through the proxy, whose URL has a port and any login. The
-// server at addr must not speak first.
+// DialTunnel returns a connection to addr through the proxy, whose URL has a port and any login.
+// The server at addr must not speak first.
 //
-// After the proxy has refused a login, DialTunnel returns that refusal for some minutes without asking
-// again, since failed logins lock an account. The pause grows with each refusal, up to maxPause.
+// After the proxy has refused a login, DialTunnel returns that refusal for some minutes without
+// asking again, since failed logins lock an account. The pause grows with each refusal, up to
+// maxPause.
 func DialTunnel(ctx context.Context, proxy *url.URL, addr string, maxPause time.Duration) (net.Conn, error) {
-	connect := func() (net.Conn, *TunnelError) { return dial(ctx, proxy, addr) }
+	connect := func() (net.Conn, *TunnelError) { return openTunnel(ctx, proxy, addr) }
 	var conn net.Conn
 	var err *TunnelError
 	if proxy.User == nil {
@@ -70,13 +72,13 @@ func DialTunnel(ctx context.Context, proxy *url.URL, addr string, maxPause time.
 	return conn, nil
 }
 
-func dial(ctx context.Context, proxy *url.URL, addr string) (net.Conn, *TunnelError) {
+func openTunnel(ctx context.Context, proxy *url.URL, addr string) (net.Conn, *TunnelError) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", proxy.Host)
 	if err != nil {
 		return nil, &TunnelError{Reason: TunnelUnreachable, err: err}
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
-	failure := request(conn, proxy.User, addr)
+	failure := requestTunnel(conn, proxy.User, addr)
 	if !stop() && (failure == nil || failure.Status == 0) {
 		failure = &TunnelError{Reason: TunnelFailed, err: ctx.Err()}
 	}
@@ -87,8 +89,8 @@ func dial(ctx context.Context, proxy *url.URL, addr string) (net.Conn, *TunnelEr
 	return conn, nil
 }
 
-// request sends CONNECT, with Basic authentication if user is not nil, and reads the answer.
-func request(conn io.ReadWriter, user *url.Userinfo, addr string) *TunnelError {
+// requestTunnel sends CONNECT, with Basic authentication if user is not nil, and reads the answer.
+func requestTunnel(conn io.ReadWriter, user *url.Userinfo, addr string) *TunnelError {
 	req := &http.Request{Method: http.MethodConnect, URL: &url.URL{Opaque: addr}, Host: addr,
 		Header: http.Header{"User-Agent": {""}}}
 	if user != nil {

@@ -21,10 +21,10 @@ const (
 // counts the failures of all its dialers together, and a desk makes a new one for each connection.
 var accounts = struct {
 	sync.Mutex
-	byURL map[string]*account
-}{byURL: map[string]*account{}}
+	byURL map[string]*proxyAccount
+}{byURL: map[string]*proxyAccount{}}
 
-func accountOf(proxy *url.URL) *account {
+func accountOf(proxy *url.URL) *proxyAccount {
 	accounts.Lock()
 	defer accounts.Unlock()
 	key := proxy.String()
@@ -34,8 +34,8 @@ func accountOf(proxy *url.URL) *account {
 	return accounts.byURL[key]
 }
 
-// account limits the failed logins of one user and password at one proxy.
-type account struct {
+// proxyAccount limits the failed logins of one user and password at one proxy.
+type proxyAccount struct {
 	trial chan struct{} // held by the one dial that tries a login which may be wrong
 
 	mu        sync.Mutex
@@ -45,11 +45,11 @@ type account struct {
 	doublings int
 }
 
-func newAccount() *account { return &account{trial: make(chan struct{}, 1)} }
+func newAccount() *proxyAccount { return &proxyAccount{trial: make(chan struct{}, 1)} }
 
 // logIn calls connect, unless the login was refused a short time ago. While the login may be wrong,
 // one call goes first: a node that starts dials all its peers at once.
-func (a *account) logIn(ctx context.Context, maxPause time.Duration,
+func (a *proxyAccount) logIn(ctx context.Context, maxPause time.Duration,
 	connect func() (net.Conn, *TunnelError)) (net.Conn, *TunnelError) {
 	select {
 	case a.trial <- struct{}{}:
@@ -73,7 +73,7 @@ func (a *account) logIn(ctx context.Context, maxPause time.Duration,
 }
 
 // state returns whether the login may be used freely, and the refusal whose pause still lasts.
-func (a *account) state(maxPause time.Duration) (accepted bool, refusal *TunnelError) {
+func (a *proxyAccount) state(maxPause time.Duration) (accepted bool, refusal *TunnelError) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.isPaused(maxPause) {
@@ -82,17 +82,17 @@ func (a *account) state(maxPause time.Duration) (accepted bool, refusal *TunnelE
 	return a.accepted, nil
 }
 
-func (a *account) isPaused(maxPause time.Duration) bool {
+func (a *proxyAccount) isPaused(maxPause time.Duration) bool {
 	return a.refusal != nil && time.Since(a.refusedAt) < min(firstPause<<a.doublings, maxPause)
 }
 
-func (a *account) presumeAccepted(maxPause time.Duration) {
+func (a *proxyAccount) presumeAccepted(maxPause time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.accepted = !a.isPaused(maxPause)
 }
 
-func (a *account) record(err *TunnelError) {
+func (a *proxyAccount) record(err *TunnelError) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch {

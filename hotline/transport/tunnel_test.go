@@ -107,7 +107,7 @@ func FuzzProxyAnswers(f *testing.F) {
 			io.Reader
 			io.Writer
 		}{strings.NewReader(answer), io.Discard}
-		err := request(proxy, url.UserPassword("xb", password), "node.test:4433")
+		err := requestTunnel(proxy, url.UserPassword("xb", password), "node.test:4433")
 		if err == nil && !success.MatchString(answer) {
 			t.Error("the tunnel counts as open")
 		}

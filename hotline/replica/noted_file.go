@@ -1,8 +1,3 @@
-// Package replica tells whether an open file can still be found under its name.
-//
-// Writes and syncs go on succeeding after a file, or a directory above it, has been removed,
-// renamed, replaced, unmounted or hidden by a mount. But the next start would not find what was
-// written, so it is not durable.
 package replica
 
 import (
@@ -11,6 +6,12 @@ import (
 	"io/fs"
 	"os"
 )
+
+// This file tells whether an open file can still be found under its name.
+//
+// Writes and syncs go on succeeding after a file, or a directory above it, has been removed,
+// renamed, replaced, unmounted or hidden by a mount. But the next start would not find what was
+// written, so it is not durable.
 
 // ErrFileGone means that a name no longer leads to the file that the process has open.
 var ErrFileGone = errors.New("was removed or replaced while in use")
@@ -21,8 +22,8 @@ type NotedFile struct {
 	info fs.FileInfo
 }
 
-// NoteFile notes to which file a name leads. The caller must have that file open, or the system could
-// give its identity to another.
+// NoteFile notes to which file a name leads. The caller must have that file open, or the system
+// could give its identity to another.
 func NoteFile(name string) (NotedFile, error) {
 	info, err := os.Stat(name)
 	return NotedFile{name, info}, err

@@ -1,4 +1,3 @@
-// Package store searches the stored log by statement id, by time and by position.
 package store
 
 import (
@@ -9,6 +8,8 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// This file searches the stored log by statement id, by time and by position.
 
 // FindByIDPrefix returns the log index of the statement whose hexadecimal id starts with prefix. It
 // fails unless exactly one matches.

@@ -1,8 +1,3 @@
-// Package chain says who named a party's root key.
-//
-// An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule 16).
-// That lets a party recover from a lost key, but also lets other parties impersonate it. The
-// signatures look the same in both cases, so desks and audits only say who named the key.
 package chain
 
 import (
@@ -13,15 +8,19 @@ import (
 
 // Replacement is an amendment that named a root key for a party without its former key. The zero
 // value means that there is none.
+//
+// An amendment may name a new root key without the signature of the former one (SPEC §5.1 rule 16).
+// That lets a party recover from a lost key, but also lets other parties impersonate it. The
+// signatures look the same in both cases, so desks and audits only say who named the key.
 type Replacement struct {
 	Version uint64
 	By      []hotline.Party // the other parties that signed it
 }
 
-// LastReplacement returns the newest replacement of the root key of p. If the new key has since signed an
-// ordinary change to yet another key, LastReplacement still returns the replacement, because that later key is
-// no more trustworthy than the one that signed for it. versions must be verified, and begin with
-// version 1.
+// LastReplacement returns the newest replacement of the root key of p. If the new key has since
+// signed an ordinary change to yet another key, LastReplacement still returns the replacement,
+// because that later key is no more trustworthy than the one that signed for it. versions must be
+// verified, and begin with version 1.
 func LastReplacement(versions []*hotline.SignedConvention, p hotline.Party) Replacement {
 	for i, c := range slices.Backward(versions) {
 		if changed, _ := c.RootChange(p, versions[:i], nil); !changed {
@@ -45,8 +44,8 @@ func LastReplacement(versions []*hotline.SignedConvention, p hotline.Party) Repl
 	return Replacement{}
 }
 
-// ReplacementOfDirectory returns the replacement that brought in the root key which signed d, or a predecessor
-// of that key.
+// ReplacementOfDirectory returns the replacement that brought in the root key which signed d, or a
+// predecessor of that key.
 func ReplacementOfDirectory(versions []*hotline.SignedConvention, d *hotline.SignedDirectory) Replacement {
 	newest := LastReplacement(versions, d.Party)
 	if newest.Version == 0 {
