@@ -1,5 +1,5 @@
 // Package enclosed extracts Hotline envelopes from the files that they arrive in: bare, attached to
-// mails, inside archives, or among other bytes.
+// mails, inside archives, or among other bytes. Start with [Find].
 //
 // Containers are recognised by content, never by name, and are unpacked before any byte scan, since
 // most store an envelope in pieces with framing between them. Anything that may hold an envelope

@@ -1,6 +1,3 @@
-// Package ipaddr reads addresses, names and URLs that their author has defanged, so that no program
-// makes a link of them: 198.51.100[.]7, hxxps://bad(dot)example. Every field, filter and reader of
-// a desk takes the spellings from here.
 package ipaddr
 
 import (
@@ -10,6 +7,10 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 )
+
+// This file reads addresses, names and URLs that their author has defanged, so that no program
+// makes a link of them: 198.51.100[.]7, hxxps://bad(dot)example. Every field, filter and reader of
+// a desk takes the spellings from here.
 
 const (
 	open  = `[\[({]`
@@ -84,7 +85,8 @@ var widen = strings.NewReplacer(
 	"ftp", "f[tx]p",
 )
 
-// DefangedPattern returns a regular expression that finds a value, however it is defanged and in any case.
+// DefangedPattern returns a regular expression that finds a value, however it is defanged and in
+// any case.
 func DefangedPattern(value string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?i)" + widen.Replace(regexp.QuoteMeta(value)))
 }

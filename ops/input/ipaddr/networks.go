@@ -1,4 +1,3 @@
-// Package ipaddr tells which parties list an IP address as theirs.
 package ipaddr
 
 import (
@@ -12,8 +11,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Networks holds networks, each with the parties that list it. Its zero value is empty. It is safe for
-// concurrent use once nothing is added any more. Callers unmap IPv4 addresses, and drop zones.
+// Networks holds networks, each with the parties that list it. Its zero value is empty. It is safe
+// for concurrent use once nothing is added any more. Callers unmap IPv4 addresses, and drop zones.
 type Networks struct {
 	trie trie // nil while the table is empty
 }

@@ -1,12 +1,13 @@
-// Package ipaddr says which IP addresses are public, and so mean the same to every party. The
-// networks for documentation (RFC 5737, RFC 3849) count as public, so that an exercise behaves like
-// the real thing.
 package ipaddr
 
 import (
 	"net/netip"
 	"slices"
 )
+
+// This file says which IP addresses are public, and so mean the same to every party. The networks
+// for documentation (RFC 5737, RFC 3849) count as public, so that an exercise behaves like the real
+// thing.
 
 // private has the networks that every site may use for itself.
 var private = []netip.Prefix{

@@ -1,4 +1,11 @@
-// Package ipaddr says which IP addresses a value or a text holds, whatever their port or spelling.
+// Package ipaddr reads IP addresses, whatever their port or spelling, and says whose they are.
+// Start with [Parse].
+//
+//   - [Refang] restores an address, name or URL that its author has defanged (defang.go).
+//   - [Parse] and [Of] read the address in one value (value.go), and [In] finds those in free text
+//     (text.go).
+//   - [IsPublic] says whether an address means the same to every party (scope.go).
+//   - [Networks] tells which parties list it as theirs (networks.go).
 package ipaddr
 
 import (

@@ -25,7 +25,7 @@ type Doubt struct {
 	Question *assign.Question
 
 	// Ways are the answers to offer. None is a default, and the last leaves the lines out. A person
-	// may also answer DoubtZone with [SetZone], and DoubtDay with [SetDate].
+	// may also answer DoubtZone with [correction.SetZone], and DoubtDay with [correction.SetDate].
 	Ways []Way
 
 	key string

@@ -1,16 +1,3 @@
-// Package reading turns the log of an attack from many hosts into one list of sources for each state.
-//
-//	Read         counts each source and target within a period, and says what it could not read
-//	Log.Course   shows the events over time
-//	Log.Tally    sums the counts for the chosen targets, and shows how they are spread
-//	Tally.Split  gives the sources that reach the least count to the states that list them
-//	FormatList   writes a state's list, and ParseList reads it back for the releaser
-//
-// A log also holds ordinary visitors, whose addresses must not go to their governments. So the
-// least count has no default, and a line in doubt is not counted until the officer has answered.
-//
-// Memory follows the sources, not the lines. So another period, or an answer to a doubt, needs
-// another ReadFlood of the file. Other targets and another least count do not.
 package reading
 
 import (
@@ -24,6 +11,21 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// The files flood*.go turn the log of an attack from many hosts into one list of sources for each
+// state.
+//
+//	ReadFlood     counts each source and target within a period, and says what it could not read
+//	Flood.Course  shows the events over time
+//	Flood.Tally   sums the counts for the chosen targets, and shows how they are spread
+//	Tally.Split   gives the sources that reach the least count to the states that list them
+//	FormatList    writes a state's list, and ParseList reads it back for the releaser
+//
+// A log also holds ordinary visitors, whose addresses must not go to their governments. So the
+// least count has no default, and a line in doubt is not counted until the officer has answered.
+//
+// Memory follows the sources, not the lines. So another period, or an answer to a doubt, needs
+// another ReadFlood of the file. Other targets and another least count do not.
 
 const (
 	// MaxSources limits the distinct sources that are counted in one log.
@@ -109,8 +111,8 @@ func (p *pair) row() hotline.TrafficRow {
 
 func sum(a, b uint64) uint64 { return min(a+b, maxCount) }
 
-// ReadFlood counts the observations of a log. A record counts as often as it says, or else once; packets
-// are not counted. The errors are ErrTooManySources, and those of [Stream].
+// ReadFlood counts the observations of a log. A record counts as often as it says, or else once;
+// packets are not counted. The errors are ErrTooManySources, and those of [Stream].
 func ReadFlood(ctx context.Context, file io.Reader, o FloodOptions) (*Flood, error) {
 	c := newCounter(o)
 	summary, err := Stream(ctx, file, o.StreamOptions, c.count)

@@ -33,8 +33,8 @@ func (o AddressOwners) of(addr netip.Addr) []hotline.Party {
 	})
 }
 
-// After returns the FloodOptions.After for a later round, in which each state's sources count only after
-// that state's time. The sources of other states count throughout the period.
+// After returns the FloodOptions.After for a later round, in which each state's sources count only
+// after that state's time. The sources of other states count throughout the period.
 func (o AddressOwners) After(times map[hotline.Party]hotline.Time) func(netip.Addr) hotline.Time {
 	return func(addr netip.Addr) (after hotline.Time) {
 		for _, p := range o.of(addr) {

@@ -56,7 +56,7 @@ func (list Sources) Rows() []hotline.TrafficRow {
 // Tally has every source of the chosen targets, ordinary visitors included.
 type Tally struct {
 	Sources Sources
-	// Chosen and Others divide the log's TargetChoice.
+	// Chosen and Others divide the log's Targets.
 	Chosen, Others []FloodTarget
 	Public         netip.Addr // what has replaced the private ones among Chosen, or zero
 }
@@ -122,8 +122,8 @@ const maxShown = 10
 // Busiest returns the ten busiest sources.
 func (t *Tally) Busiest() Sources { return t.Sources[:min(len(t.Sources), maxShown)] }
 
-// CountRange tells how many sources have a count from Least to Most. Both are counts that occur, so a
-// gap between visitors and attackers shows.
+// CountRange tells how many sources have a count from Least to Most. Both are counts that occur, so
+// a gap between visitors and attackers shows.
 type CountRange struct {
 	Least, Most uint64
 	Sources     int

@@ -1,13 +1,31 @@
-// Package reading is the reader's last step. It makes rows of the records of a document.
+package reading
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/reading/assign"
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/field"
+	"example.org/hotline/ops/input/reading/values"
+)
+
+// The judge, in the files judge*.go, is the reader's last step. It makes rows of the records of a
+// document.
 //
 // What a record lacks, it supplies from the other lines, the territory and the clock, and marks as
-// a guess. What is there and was not understood, it leaves out (unread.go). Where two readings
-// remain, the row has a problem for a person to settle. Prose around records gives no row
-// (prose.go). What a mail only claims is a question (mail.go).
+// a guess. What is there and was not understood, it leaves out (judge_unread.go). Where two
+// readings remain, the row has a problem for a person to settle. Prose around records gives no row
+// (judge_prose.go). What a mail only claims is a question (judge_mail.go).
 //
-// If the record does not state a value and the row has a wrong one, fix it here: time.go for a day,
-// a year or a zone, ends.go for a direction or the side of a port, replies.go for a victim's
-// answer.
+// If the record does not state a value and the row has a wrong one, fix it here: judge_time.go for
+// a day, a year or a zone, judge_ends.go for a direction or the side of a port, judge_replies.go
+// for a victim's answer.
 //
 // # What is supplied
 //
@@ -29,22 +47,6 @@
 // beside its request is left out, as is Cisco ASA's Teardown beside its Built. If only the ports or
 // the order suggest an answer, a person is asked, because the source may be a victim or a
 // reflector.
-package reading
-
-import (
-	"cmp"
-	"fmt"
-	"net/netip"
-	"slices"
-	"strings"
-	"time"
-
-	"example.org/hotline/hotline"
-	"example.org/hotline/ops/input/reading/assign"
-	"example.org/hotline/ops/input/reading/correction"
-	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/values"
-)
 
 // Context is what the judge knows besides the text.
 type Context struct {
@@ -99,8 +101,8 @@ type judge struct {
 	lastDate  values.Stamp           // the latest date that the text gives with its year
 }
 
-// judgeRows returns the rows of a document, and gives its records their public ends. A row without a
-// time has none until [dateUndatedRows].
+// judgeRows returns the rows of a document, and gives its records their public ends. A row without
+// a time has none until [dateUndatedRows].
 func judgeRows(c Context, doc *assign.Document) (*verdict, *values.Problem) {
 	j := &judge{Context: c, doc: doc, order: doc.Corrections.Order, seen: map[string]int{},
 		opened: map[hotline.TrafficRow]bool{}, daysLater: map[*assign.Record]int{},

@@ -18,7 +18,7 @@ var typedRow = lazy.Regexp(`(?i)^[\d\s:.+/TZ-]*TCP \S+ -> \S+(?: x\d+)?\s*$`)
 
 func isTyped(line string) bool { return strings.Contains(line, " -> ") && typedRow().MatchString(line) }
 
-// IsAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
+// isAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
 func (j *judge) isAnswer(r *assign.Record, row *Row) bool {
 	p := r.Packet
 	if row.Protocol == "TCP" || row.Protocol == "" && strings.Trim(p.History, "Dd^") != "" {

@@ -22,8 +22,8 @@ const (
 	DoubtDay       DoubtKind = "day"       // is the day right that the lines do not state?
 )
 
-// streamJudge is [judgeRows] for a log that comes in batches. It never pairs an answer with its request,
-// which may be in another batch. Each packet that may be an answer is in doubt instead.
+// streamJudge is [judgeRows] for a log that comes in batches. It never pairs an answer with its
+// request, which may be in another batch. Each packet that may be an answer is in doubt instead.
 type streamJudge struct{ judge }
 
 // maxOpened limits the connections that a stream remembers. If it forgets one, that one's later
@@ -35,8 +35,8 @@ func newStreamJudge(c Context) *streamJudge {
 	return &streamJudge{judge{Context: c, opened: map[hotline.TrafficRow]bool{}}}
 }
 
-// Begin takes the next batch, and returns the records that [streamJudge.RowsOf] is to judge in their
-// order. skipped has the lines of those that only repeat others, or are prose around them.
+// Begin takes the next batch, and returns the records that [streamJudge.RowsOf] is to judge in
+// their order. skipped has the lines of those that only repeat others, or are prose around them.
 func (s *streamJudge) Begin(doc *assign.Document) (records []*assign.Record, skipped []int) {
 	s.doc, s.verdict = doc, &verdict{Records: doc.Records}
 	s.order |= doc.Corrections.Order

@@ -58,8 +58,8 @@ func (m Memory) Complete(c Context, text string) string {
 	return text
 }
 
-// Correct is like [Correct], and remembers the mappings in the correction if they work. It never
-// remembers positions, which mean other things in the next product's line.
+// Correct is like [correction.Correct], and remembers the mappings in the correction if they work.
+// It never remembers positions, which mean other things in the next product's line.
 func (m Memory) Correct(c Context, text, added string) string {
 	text = correction.Correct(text, added)
 	lines, err := m.lines()

@@ -1,28 +1,3 @@
-// Package reading finds out what observed traffic a text describes, and how sure that is.
-//
-// [Read] takes three steps. Each is a package below internal/, hands plain values to the next, and
-// imports no later one:
-//
-//	text → split: records of named values, and the prose around them
-//	     → assign: roles, each certain, likely or open
-//	     → judge: rows, questions, cautions
-//
-// Below them lie the rules that pasted texts and the feeds of sensors share: values for addresses,
-// times and labels, field for what names suggest, and feed for formats whose names mislead.
-//
-//	what is wrong                                           fix it in
-//	a port or a day is misread wherever it is spelled so    values
-//	a value is cut in two, or lands in another column       split
-//	a role, a port or a time is taken from the wrong field  assign
-//	a day, a zone or a direction is filled in wrongly       judge
-//
-// A person settles questions and problems with corrections, which are lines of the text.
-// [Offers] finds those that fit, and [NewBox] shows at a desk what was read. There is one
-// reading for all callers: one who cannot ask must refuse a text that leaves a question.
-//
-// [Stream] takes a long log through the same steps in batches. It works out the roles once for all
-// lines that differ only in their numbers and addresses (assign/layout.go). If such a log is read
-// otherwise than a part of it that is pasted, look there first.
 package reading
 
 import (

@@ -16,7 +16,7 @@ import (
 type StreamOptions struct {
 	Context Context
 	// Answers settle the doubts of an earlier reading. Each is the Answer of a [Way], or a
-	// correction such as [SetZone], [SetDate] or [Question.Answer].
+	// correction such as [correction.SetZone], [correction.SetDate] or [assign.Question.Answer].
 	Answers []string
 	// Progress, unless it is nil, is called after every few thousand lines. bytes counts those of
 	// the file as it is, so it can be compared with the file's size.
@@ -68,9 +68,9 @@ type stream struct {
 	decided map[string]Action // by the key of a doubt
 }
 
-// Stream is [Read] for a log of up to [MaxLogLines] lines and [MaxLogBytes] bytes, which may be
-// packed with gzip. It keeps only a few thousand lines at a time, and calls yield for each
-// observation that has a source and a time, and leaves no doubt. An error of yield ends it.
+// Stream is [Read] for a log of up to [split.MaxLogLines] lines and [split.MaxLogBytes] bytes,
+// which may be packed with gzip. It keeps only a few thousand lines at a time, and calls yield for
+// each observation that has a source and a time, and leaves no doubt. An error of yield ends it.
 //
 // A line that cannot be read is counted, and stops nothing. To settle a doubt, read the log again
 // with the answer. The error is a *Problem if an answer is malformed.

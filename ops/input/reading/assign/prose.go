@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 )
 
-// ReadText keeps what a line without a row says about the rows.
+// readText keeps what a line without a row says about the rows.
 func (d *reader) readText(line string) {
 	d.heading = field.Other
 	d.Skip(d.line)

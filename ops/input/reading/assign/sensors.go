@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 )
 
-// This file applies the rules of package feed to pasted records.
+// This file applies package field's rules for the formats of sensors to pasted records.
 
 // readSensorFormat gives a record the roles and the status that the format of a sensor defines, if
 // the values are in one.

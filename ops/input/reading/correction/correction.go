@@ -1,6 +1,6 @@
 // Package correction writes and reads the lines that a person, or the desk for them, adds to a
 // pasted text to settle a doubt. The text itself stays as it was, so deleting a line undoes the
-// correction. Of two, the later counts.
+// correction. Of two, the later counts. [Correct] adds such a line, and a [Set] reads them.
 package correction
 
 import (

@@ -1,5 +1,3 @@
-// Package field decides who attacks whom in the formats where the names of the fields mislead. The
-// decoders of sensors and the reader of pasted text both ask here, so that they cannot disagree.
 package field
 
 import (
@@ -10,6 +8,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/values"
 )
+
+// This file decides who attacks whom in the formats where the names of the fields mislead. The
+// decoders of sensors and the reader of pasted text both ask here, so that they cannot disagree.
 
 // Ends is the attacker and the victim of a record. An end that it does not name is the zero value.
 type Ends struct {

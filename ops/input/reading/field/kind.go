@@ -1,6 +1,9 @@
-// Package field knows what the name of a value suggests ([Kind], [Lean]), and collects the values
-// of one record by their kinds ([Facts]). It suggests roles and decides none: that is for package
-// assign. Never add a vendor's word to kind.go, because another vendor means the opposite by it.
+// Package field knows what the names of a record's fields mean. Start with [Kind] and [Lean], which
+// say what a name suggests. [Facts] collects the values of one record by their kinds.
+//
+// A name only suggests a role: package assign decides it. Never add a vendor's word to kind.go,
+// because another vendor means the opposite by it. The few known formats whose names mislead have
+// rules of their own, which say who attacks whom (feed.go, shadowserver.go).
 package field
 
 import (

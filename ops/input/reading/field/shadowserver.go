@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 )
 
-// Head names the columns that hold the two ends of a report's rows.
+// Columns names the columns that hold the two ends of a report's rows.
 type Columns struct{ From, FromPort, To, ToPort []string }
 
 // MayLackAttacker reports whether a row with only a victim still describes an attack.

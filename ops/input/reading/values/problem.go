@@ -1,8 +1,3 @@
-// Package values reads one value wherever it stands: an address, a port, a count, a date, a time, a
-// zone or a label. Pasted texts and feeds share it.
-//
-// If a spelling is misread in every format, fix it here: address.go for a port that is joined to
-// its address, cell.go for one by itself, stamp.go for a day or a time, zone.go for a zone.
 package values
 
 import (

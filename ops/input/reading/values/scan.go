@@ -1,4 +1,3 @@
-// Package values finds words, digits and arrows in a line. It knows nothing about logs.
 package values
 
 import (
@@ -13,6 +12,8 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 )
+
+// This file finds words, digits and arrows in a line. It knows nothing about logs.
 
 // HasWord reports whether a list of words with single spaces between them holds a word.
 func HasWord(list, word string) bool {

@@ -1,5 +1,3 @@
-// Package values alone writes and reads the notes in signed text that say what rows have no field
-// for. Released versions wrote them, so their words are fixed. Add none: a new fact needs a field.
 package values
 
 import (
@@ -11,6 +9,9 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// This file alone writes and reads the notes in signed text that say what rows have no field for.
+// Released versions wrote them, so their words are fixed. Add none: a new fact needs a field.
 
 // The notes about all rows of a statement.
 const (
