@@ -1,7 +1,3 @@
-// Package indicators parses the patterns of STIX 2.0 and 2.1 indicators.
-//
-// It also accepts three common deviations from the grammar: keywords in lower case, strings in
-// double quotes, and a comparison without its square brackets.
 package indicators
 
 import (
@@ -10,31 +6,36 @@ import (
 	"strings"
 )
 
+// This file parses the patterns of STIX 2.0 and 2.1 indicators.
+//
+// It also accepts three common deviations from the grammar: keywords in lower case, strings in
+// double quotes, and a comparison without its square brackets.
+
 // maxDepth limits nested brackets, and so the recursion.
 const maxDepth = 64
 
 // maxTokens limits the words, strings and symbols of a pattern, and so the size of its tree.
 const maxTokens = 1_000_000
 
-// PatternOp is the way in which a PatternNode combines its children.
-type PatternOp int
+// patternOp is the way in which a patternNode combines its children.
+type patternOp int
 
 const (
-	PatternCompare  PatternOp = iota // a single comparison, which is a leaf of the pattern
-	PatternOr                        // true if any child matches
-	PatternAnd                       // true if all children match one observation
-	PatternSequence                  // true if each child matches a separate observation (AND or FOLLOWEDBY)
+	patternCompare  patternOp = iota // a single comparison, which is a leaf of the pattern
+	patternOr                        // true if any child matches
+	patternAnd                       // true if all children match one observation
+	patternSequence                  // true if each child matches a separate observation (AND or FOLLOWEDBY)
 )
 
-// PatternNode is a pattern or a part of it. Qualifiers such as WITHIN are checked and not kept.
-type PatternNode struct {
-	Op         PatternOp
-	Children   []*PatternNode
-	Comparison PatternComparison // set only if PatternOp is PatternCompare
+// patternNode is a pattern or a part of it. Qualifiers such as WITHIN are checked and not kept.
+type patternNode struct {
+	Op         patternOp
+	Children   []*patternNode
+	Comparison patternComparison // set only if Op is patternCompare
 }
 
-// PatternComparison tests one property of an object.
-type PatternComparison struct {
+// patternComparison tests one property of an object.
+type patternComparison struct {
 	// object path in lower case, without indexes and quotes: "network-traffic:src_ref.value"
 	Path     string
 	Operator string // the operator in upper case; "!=" becomes a negated "="
@@ -43,8 +44,8 @@ type PatternComparison struct {
 }
 
 // parsePattern returns the syntax tree of a pattern.
-func parsePattern(pattern string) (*PatternNode, error) {
-	p := &parser{text: pattern}
+func parsePattern(pattern string) (*patternNode, error) {
+	p := &patternParser{text: pattern}
 	p.nextToken()
 	n := p.parseExpression(false, 0)
 	if p.kind != end {
@@ -56,27 +57,27 @@ func parsePattern(pattern string) (*PatternNode, error) {
 	return n, nil
 }
 
-type kind int
+type tokenKind int
 
 const (
-	end kind = iota
+	end tokenKind = iota
 	wordToken
 	quoted
 	symbol
 )
 
-// parser is a recursive descent parser with one token of lookahead. After an error it sees only the
-// end of input, which stops all loops.
-type parser struct {
+// patternParser is a recursive descent parser with one token of lookahead. After an error it sees
+// only the end of input, which stops all loops.
+type patternParser struct {
 	text       string
 	start, pos int // offsets of the current token and of the unread input
-	kind       kind
+	kind       tokenKind
 	token      string
 	tokens     int
 	err        error
 }
 
-func (p *parser) fail(want string) {
+func (p *patternParser) fail(want string) {
 	if p.err == nil {
 		p.err = fmt.Errorf("byte %d: expected %s", p.start+1, want)
 	}
@@ -89,7 +90,7 @@ const (
 	quotes  = `'"`
 )
 
-func (p *parser) nextToken() {
+func (p *patternParser) nextToken() {
 	if p.tokens++; p.tokens > maxTokens {
 		p.fail(fmt.Sprintf("at most %d words and symbols", maxTokens))
 		return
@@ -122,7 +123,7 @@ func (p *parser) nextToken() {
 }
 
 // scanString reads the string whose opening quote is at quoteOffset.
-func (p *parser) scanString(quoteOffset int) {
+func (p *patternParser) scanString(quoteOffset int) {
 	var b strings.Builder
 	mark := p.text[quoteOffset]
 	for i := quoteOffset + 1; i < len(p.text); i++ {
@@ -139,7 +140,7 @@ func (p *parser) scanString(quoteOffset int) {
 }
 
 // accept consumes the token if it is the given keyword or symbol.
-func (p *parser) accept(token string) bool {
+func (p *patternParser) accept(token string) bool {
 	if p.kind == quoted || !strings.EqualFold(p.token, token) {
 		return false
 	}
@@ -147,45 +148,45 @@ func (p *parser) accept(token string) bool {
 	return true
 }
 
-func (p *parser) expect(token string) {
+func (p *patternParser) expect(token string) {
 	if !p.accept(token) {
 		p.fail(token)
 	}
 }
 
 // parseList parses operands with a keyword between them.
-func (p *parser) parseList(op PatternOp, keyword string, operand func() *PatternNode) *PatternNode {
-	children := []*PatternNode{operand()}
+func (p *patternParser) parseList(op patternOp, keyword string, operand func() *patternNode) *patternNode {
+	children := []*patternNode{operand()}
 	for p.accept(keyword) {
 		children = append(children, operand())
 	}
 	if len(children) == 1 {
 		return children[0]
 	}
-	return &PatternNode{Op: op, Children: children}
+	return &patternNode{Op: op, Children: children}
 }
 
 // parseExpression parses comparisons (inside square brackets) or observations (outside). AND binds
 // tighter than OR, and OR tighter than FOLLOWEDBY.
-func (p *parser) parseExpression(inSquareBrackets bool, depth int) *PatternNode {
+func (p *patternParser) parseExpression(inSquareBrackets bool, depth int) *patternNode {
 	if depth > maxDepth {
 		p.fail(fmt.Sprintf("at most %d nested brackets", maxDepth))
 		return nil
 	}
-	and := PatternSequence
+	and := patternSequence
 	if inSquareBrackets {
-		and = PatternAnd
+		and = patternAnd
 	}
-	operand := func() *PatternNode { return p.parseOperand(inSquareBrackets, depth) }
-	all := func() *PatternNode { return p.parseList(and, "AND", operand) }
-	oneOf := func() *PatternNode { return p.parseList(PatternOr, "OR", all) }
+	operand := func() *patternNode { return p.parseOperand(inSquareBrackets, depth) }
+	all := func() *patternNode { return p.parseList(and, "AND", operand) }
+	oneOf := func() *patternNode { return p.parseList(patternOr, "OR", all) }
 	if inSquareBrackets {
 		return oneOf()
 	}
-	return p.parseList(PatternSequence, "FOLLOWEDBY", oneOf)
+	return p.parseList(patternSequence, "FOLLOWEDBY", oneOf)
 }
 
-func (p *parser) parseOperand(inSquareBrackets bool, depth int) (n *PatternNode) {
+func (p *patternParser) parseOperand(inSquareBrackets bool, depth int) (n *patternNode) {
 	switch {
 	case p.accept("("):
 		n = p.parseExpression(inSquareBrackets, depth+1)
@@ -203,7 +204,7 @@ func (p *parser) parseOperand(inSquareBrackets bool, depth int) (n *PatternNode)
 	return n
 }
 
-func (p *parser) parseQualifier() bool {
+func (p *patternParser) parseQualifier() bool {
 	switch {
 	case p.accept("WITHIN"):
 		p.parseLiteral()
@@ -225,11 +226,11 @@ var operators = []string{
 	"=", "<", ">", "<=", ">=", "IN", "LIKE", "MATCHES", "ISSUBSET", "ISSUPERSET",
 }
 
-func (p *parser) parseComparison() *PatternNode {
-	c := PatternComparison{Negated: p.accept("NOT")}
+func (p *patternParser) parseComparison() *patternNode {
+	c := patternComparison{Negated: p.accept("NOT")}
 	if p.accept("EXISTS") {
 		c.Operator, c.Path = "EXISTS", p.parsePath()
-		return &PatternNode{Comparison: c}
+		return &patternNode{Comparison: c}
 	}
 	c.Path = p.parsePath()
 	c.Negated = c.Negated != p.accept("NOT")
@@ -245,7 +246,7 @@ func (p *parser) parseComparison() *PatternNode {
 	p.nextToken()
 	if c.Operator != "IN" {
 		c.Values = []string{p.parseLiteral()}
-		return &PatternNode{Comparison: c}
+		return &patternNode{Comparison: c}
 	}
 	p.expect("(")
 	for p.err == nil && !p.accept(")") {
@@ -254,10 +255,10 @@ func (p *parser) parseComparison() *PatternNode {
 		}
 		c.Values = append(c.Values, p.parseLiteral())
 	}
-	return &PatternNode{Comparison: c}
+	return &patternNode{Comparison: c}
 }
 
-func (p *parser) parsePath() string {
+func (p *patternParser) parsePath() string {
 	var b strings.Builder
 	b.WriteString(p.takeWordOrString("an object type"))
 	p.expect(":")
@@ -277,7 +278,7 @@ func (p *parser) parsePath() string {
 	}
 }
 
-func (p *parser) parseLiteral() string {
+func (p *patternParser) parseLiteral() string {
 	bare := p.kind == wordToken
 	text := p.takeWordOrString("a value")
 	if bare && p.accept(".") {
@@ -287,7 +288,7 @@ func (p *parser) parseLiteral() string {
 }
 
 // takeWordOrString consumes a word or a string.
-func (p *parser) takeWordOrString(expectedForError string) (tokenText string) {
+func (p *patternParser) takeWordOrString(expectedForError string) (tokenText string) {
 	if p.kind != wordToken && p.kind != quoted {
 		p.fail(expectedForError)
 	}

@@ -6,15 +6,15 @@ import (
 	"testing"
 )
 
-func describe(n *PatternNode) string {
-	if c := n.Comparison; n.Op == PatternCompare {
+func describe(n *patternNode) string {
+	if c := n.Comparison; n.Op == patternCompare {
 		return fmt.Sprintf("%s %s%s %q", c.Path, map[bool]string{true: "!"}[c.Negated], c.Operator, c.Values)
 	}
 	var parts []string
 	for _, child := range n.Children {
 		parts = append(parts, describe(child))
 	}
-	return map[PatternOp]string{PatternOr: "or", PatternAnd: "and", PatternSequence: "seq"}[n.Op] + "(" + strings.Join(parts, ", ") + ")"
+	return map[patternOp]string{patternOr: "or", patternAnd: "and", patternSequence: "seq"}[n.Op] + "(" + strings.Join(parts, ", ") + ")"
 }
 
 var patterns = map[string]string{

@@ -75,7 +75,7 @@ const (
 	propertyMention // any other property with an address in its value
 )
 
-func comparedTrafficField(c *PatternComparison) trafficField {
+func comparedTrafficField(c *patternComparison) trafficField {
 	object, path, _ := strings.Cut(c.Path, ":")
 	value := path == "value" || strings.HasSuffix(path, ".value")
 	switch {
@@ -103,7 +103,7 @@ func comparedTrafficField(c *PatternComparison) trafficField {
 
 // condition is a comparison in a STIX pattern that concerns addresses.
 type condition struct {
-	*PatternComparison
+	*patternComparison
 	property trafficField
 }
 
@@ -121,8 +121,8 @@ type patternExpander struct{ budget int }
 
 var errTooManyTerms = errors.New("it has too many combinations")
 
-func (x *patternExpander) expandToConjunctions(n *PatternNode) ([]conjunction, error) {
-	if n.Op == PatternCompare {
+func (x *patternExpander) expandToConjunctions(n *patternNode) ([]conjunction, error) {
+	if n.Op == patternCompare {
 		if p := comparedTrafficField(&n.Comparison); p != propertyOther {
 			return []conjunction{{{&n.Comparison, p}}}, nil
 		}
@@ -136,7 +136,7 @@ func (x *patternExpander) expandToConjunctions(n *PatternNode) ([]conjunction, e
 			return nil, err
 		case i == 0:
 			all = next
-		case n.Op == PatternAnd, n.Op == PatternSequence && areSourceAndDestination(all, next):
+		case n.Op == patternAnd, n.Op == patternSequence && areSourceAndDestination(all, next):
 			if all, err = x.crossProduct(all, next); err != nil {
 				return nil, err
 			}

@@ -2,7 +2,7 @@
 // harm the team that uses the export more than the attacker. They are the hotline's own nodes, the
 // servers and names that the DNS depends on, other members' networks, and whatever that team has
 // listed. An honest report can name such values: in a reflection attack, the traffic really comes
-// from innocent servers.
+// from innocent servers. Start with [List].
 package spared
 
 import (
