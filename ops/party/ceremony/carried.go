@@ -1,5 +1,3 @@
-// Package ceremony opens the folders and ZIP archives in which people carry documents, within limits.
-// It writes nothing to the disk.
 package ceremony
 
 import (
@@ -15,6 +13,9 @@ import (
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/packed"
 )
+
+// This file opens the folders and ZIP archives in which people carry documents, within limits. It
+// writes nothing to the disk.
 
 // Limits on a folder or an archive.
 const (
@@ -116,8 +117,8 @@ func countFolders(archive *zip.Reader) int {
 	return len(folders)
 }
 
-// ReadFileIn reads a regular file of at most limit bytes. With an error it returns what it has read,
-// so that callers can limit their work.
+// ReadFileIn reads a regular file of at most limit bytes. With an error it returns what it has
+// read, so that callers can limit their work.
 func ReadFileIn(in fs.FS, name string, limit int) ([]byte, error) {
 	// The file's type is checked before it is opened, because opening a pipe would block.
 	if info, err := fs.Stat(in, name); err != nil {

@@ -2,8 +2,9 @@
 // verifying the convention and the parties' directories.
 //
 // [InitParty], [NewOfficer] and [NewNode] generate keys. A [Proposal] starts a convention and
-// [DraftDirectory] a directory. [LoadDocuments] verifies signed documents. The hotline command is
-// the front end; test networks call the package directly.
+// [DraftDirectory] a directory. [SummaryOfTerms] tells signers what they agree to, and [OpenZIP]
+// opens an archive in which documents are carried. [LoadDocuments] verifies signed documents. The
+// hotline command is the front end; test networks call the package directly.
 //
 // Private keys are written encrypted and never overwritten, each with a public key file to hand
 // out. Drafts are TOML for people to read and compare. Signed documents are CBOR (SPEC §5), one per

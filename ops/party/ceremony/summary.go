@@ -1,6 +1,3 @@
-// Package ceremony sums up a convention for the people who are about to sign it. The articles are too
-// many to read at a ceremony, so it gives the powers that a state hands over, and whatever the
-// drafter has changed.
 package ceremony
 
 import (
@@ -12,27 +9,31 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// SummaryOfTerms returns the lines to read before a root key signs c: five facts, and then each article
-// that differs from the usual draft.
+// This file sums up a convention for the people who are about to sign it. The articles are too many
+// to read at a ceremony, so it gives the powers that a state hands over, and whatever the drafter
+// has changed.
+
+// SummaryOfTerms returns the lines to read before a root key signs c: five facts, and then each
+// article that differs from the usual draft.
 func SummaryOfTerms(b *codebook.Book, c *hotline.Convention) []string {
 	lines := []string{b.Text("convention.summary")}
-	for i, fact := range facts(b, c) {
+	for i, fact := range factsOfTerms(b, c) {
 		lines = append(lines, fmt.Sprintf("  (%d) %s", i+1, fact))
 	}
 	if voters := c.Voters(); c.Amend.Of(len(voters)) == 1 {
-		lines = append(lines, b.Text("convention.fact-alone", "share", share(c), "parties", list(b, voters)))
+		lines = append(lines, b.Text("convention.fact-alone", "share", amendingShare(c), "parties", listOfParties(b, voters)))
 	}
-	return append(lines, differences(b, c)...)
+	return append(lines, differencesFromDraft(b, c)...)
 }
 
-func facts(b *codebook.Book, c *hotline.Convention) []string {
+func factsOfTerms(b *codebook.Book, c *hotline.Convention) []string {
 	voters := c.Voters()
 	need := c.Amend.Of(len(voters))
-	amend := []string{b.Text("convention.fact-amend-some", "count", fmt.Sprint(need), "parties", list(b, voters))}
+	amend := []string{b.Text("convention.fact-amend-some", "count", fmt.Sprint(need), "parties", listOfParties(b, voters))}
 	if need == len(voters) {
-		amend[0] = b.Text("convention.fact-amend-all", "parties", list(b, voters))
+		amend[0] = b.Text("convention.fact-amend-all", "parties", listOfParties(b, voters))
 		if c.Amend.Num < c.Amend.Den {
-			amend = append(amend, b.Text("convention.fact-amend-later", "share", share(c)))
+			amend = append(amend, b.Text("convention.fact-amend-later", "share", amendingShare(c)))
 		}
 	}
 	automatic := []string{b.Text("convention.fact-no-automatic")}
@@ -45,7 +46,7 @@ func facts(b *codebook.Book, c *hotline.Convention) []string {
 			}
 		}
 		if reserving != nil {
-			automatic = append(automatic, b.Text("convention.fact-reserved", "parties", list(b, reserving)))
+			automatic = append(automatic, b.Text("convention.fact-reserved", "parties", listOfParties(b, reserving)))
 		}
 	}
 	flash := b.Text("convention.fact-two-officers")
@@ -56,13 +57,17 @@ func facts(b *codebook.Book, c *hotline.Convention) []string {
 		b.Text("convention.fact-leave")}
 }
 
-func share(c *hotline.Convention) string { return fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den) }
+func amendingShare(c *hotline.Convention) string {
+	return fmt.Sprintf("%d/%d", c.Amend.Num, c.Amend.Den)
+}
 
-func list(b *codebook.Book, parties []hotline.Party) string { return b.List(hotline.Strings(parties)) }
+func listOfParties(b *codebook.Book, parties []hotline.Party) string {
+	return b.List(hotline.Strings(parties))
+}
 
-// differences compares c with the draft that setup would write for the same parties. It compares
-// the articles, because they show every signed value.
-func differences(b *codebook.Book, c *hotline.Convention) []string {
+// differencesFromDraft compares c with the draft that setup would write for the same parties. It
+// compares the articles, because they show every signed value.
+func differencesFromDraft(b *codebook.Book, c *hotline.Convention) []string {
 	p := Proposal{Name: c.Name, Profile: c.Terms.Profile, Suite: c.Suite}
 	for _, m := range c.Parties {
 		p.Parties = append(p.Parties, PartyRoot{Party: m.Party, Root: m.Root})

@@ -1,5 +1,3 @@
-// Package ceremony holds what the import commands of hotline and hotlined both say about a directory
-// that is older than the one in force.
 package ceremony
 
 import (
@@ -7,6 +5,9 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// This file holds what the import commands of hotline and hotlined both say about a directory that
+// is older than the one in force.
 
 // OutcomeSuperseded is the outcome for a directory for which Superseded holds.
 const OutcomeSuperseded = "superseded"

@@ -2,7 +2,8 @@
 // its key and the expected form; for an unknown key the closest known one is suggested.
 //
 // [Config] has all keys and [Load] reads a file. The constraints are in the table in validate.go,
-// and ops/deploy/hotlined.example.toml documents each key.
+// and ops/deploy/hotlined.example.toml documents each key. The files page*.go check the page
+// channels, and build the request that an http channel sends.
 package config
 
 import (
@@ -108,7 +109,7 @@ type Log struct {
 	Format string `toml:"format"`
 }
 
-// Page configures one channel that wakes people. Package kinds says which keys each kind has.
+// Page configures one channel that wakes people. page_kinds.go says which keys each kind has.
 type Page struct {
 	Name     string   `toml:"name"`
 	Kind     string   `toml:"kind"`

@@ -14,6 +14,11 @@ import (
 	"example.org/hotline/ops/input/strict"
 )
 
+// AddressesFile, in a node's data directory, holds the officers' addresses that were set with
+// hotlined address. Other programs look for it: a new node has the file once it has the addresses
+// of its group.
+const AddressesFile = "addresses.json"
+
 // Officer holds the language and the addresses with which one officer is paged.
 type Officer struct {
 	Name string `toml:"name"`

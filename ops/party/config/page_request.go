@@ -1,6 +1,3 @@
-// Package config builds the HTTP request of a page from a template. A placeholder such as {text}
-// is replaced by its value, which is escaped for the place where it appears, so no value can change
-// the structure of the URL, a header or the body.
 package config
 
 import (
@@ -22,6 +19,10 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 )
+
+// This file builds the HTTP request of a page from a template. A placeholder such as {text} is
+// replaced by its value, which is escaped for the place where it appears, so no value can change
+// the structure of the URL, a header or the body.
 
 // PageRequest describes the request that delivers one page to one address.
 type PageRequest struct {

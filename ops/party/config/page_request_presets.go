@@ -130,9 +130,9 @@ func IsChatPreset(preset string) bool { return presets[preset].chat }
 // Presets returns the names of the presets, sorted.
 func Presets() []string { return slices.Sorted(maps.Keys(presets)) }
 
-// NewPageRequest returns the template of a preset with the settings of overrides on top. With a preset,
-// overrides.URL is the server, to which the preset's path is appended. An empty preset starts from
-// a plain POST.
+// NewPageRequest returns the template of a preset with the settings of overrides on top. With a
+// preset, overrides.URL is the server, to which the preset's path is appended. An empty preset
+// starts from a plain POST.
 func NewPageRequest(preset string, overrides PageRequest) (*PageRequest, error) {
 	t, known := presets[preset]
 	switch {

@@ -1,5 +1,6 @@
 // Package instrument tells the conventions of one party apart, mainly by the short name that the
-// party gives to each.
+// party gives to each. [Check] says which names are allowed, and [Service] and [InCommands] put one
+// to use.
 //
 // The name is local: it is signed nowhere, and is part of no key or id. Pages carry it, and not the
 // convention's signed name, because other states can amend that, and paging services would read it.

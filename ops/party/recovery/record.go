@@ -1,5 +1,6 @@
 // Package recovery defines the file that tracks recovery from the total loss of a group's log. A
-// node writes it, and people carry a copy to the root key ceremony and to an authority.
+// node writes it, and people carry a copy to the root key ceremony and to an authority. Start with
+// [Record].
 //
 // It is not internal only because nodes, setup and both commands share it.
 package recovery
