@@ -1,8 +1,3 @@
-// Package node writes the statements that a group makes without an officer. Examples are an
-// escalation, which tells a peer that we have missed our deadline to acknowledge, and the regular
-// test of a connection. The ledger decides that one is due. The leader builds it, signs it with the
-// key that our nodes share for such statements (the service key), and submits it with the index of
-// the entry that caused it.
 package node
 
 import (
@@ -18,7 +13,11 @@ import (
 	"example.org/hotline/ops/node/internal/witness"
 )
 
-// Composer builds, signs and submits the statements of the group.
+// Composer writes the statements that a group makes without an officer. Examples are an escalation,
+// which tells a peer that we have missed our deadline to acknowledge, and the regular test of a
+// connection. The ledger decides that one is due. The leader builds it, signs it with the key that
+// our nodes share for such statements (the service key), and submits it with the index of the entry
+// that caused it.
 type Composer struct {
 	Self  string // this node's name
 	Docs  *keyring.Documents

@@ -8,22 +8,20 @@
 //
 // core.go wires what everything else depends on:
 //
-//	group/        Raft membership: ask the leader, propose, confirm the time
-//	documents/    the convention and directories that apply
-//	roster/       who may connect
-//	keyring/      private keys, their rotation and destruction
-//	heads/        whether this node may sign without forking the log
-//	membership/   adds, promotes and removes nodes
-//	deputy/       other voters deliver or lead when the leader cannot
-//	composer/     statements that the group makes without an officer
-//	pulse/        notices that a loop stands still, or that the disk is slow
-//	steady/       holds back jumps of the wall clock
+//	group/        Raft membership: ask the leader, propose, confirm the time. It also notices a
+//	              loop that stands still, a slow disk, and a jump of the wall clock
+//	keyring/      the convention and directories that apply; private keys, their rotation and
+//	              destruction
+//	guard/        whether this node may sign without forking the log
+//	membership/   adds, promotes and removes nodes; other voters deliver or lead when the leader
+//	              cannot
+//	composer.go   statements that the group makes without an officer
 //	commands.go   the leader's checks before it proposes
 //	leader.go     carries out effects and commits deadlines
 //
 // peers.go wires what talks to other parties:
 //
-//	endpoint/     the sockets and their connections
+//	endpoint/     the sockets, who may connect, and their connections
 //	deliver.go    sends our statements until they have a receipt
 //	receive.go    commits a peer's statements and documents
 //	receipt.go    signs tenders, receipts and checkpoints
@@ -32,7 +30,7 @@
 //	relay.go      sends envelopes through a third party. relay_recorder.go confirms to a sender
 //	              that we have forwarded its envelope. relay_directories.go passes on the
 //	              sender's older directories, which the addressee may need to verify it
-//	retired/      refuses what a peer's retired key sends in envelopes
+//	guard/        refuses what a peer's retired key sends in envelopes
 //	gateway/      envelopes as files and mail
 //	filestore/    sealed files
 //
@@ -41,17 +39,14 @@
 //	desks/        answers officers' requests
 //	attention/    lists who must act now
 //	board/        gathers the facts for that list, and checks each second for pages that are due
-//	pager/        wakes people; a follower does so if the leader cannot
-//	merge/        chooses which pages go out when many duties towards one party are open
-//	addresses/    officers' addresses that were set while the group ran
+//	pager/        wakes people; a follower does so if the leader cannot. It also keeps officers'
+//	              addresses, and tells an outside service that the group can wake somebody
 //	reload.go     replaces the page channels of a running node
-//	heartbeat/    tells an outside service that the group can wake somebody
 //	sensors/      turns sensor output into hits; confine/ runs the parsers
-//	readiness/    whether the party can warn and be warned; reminder/ times its pages
-//	witness/      cosigns peers' checkpoints, and collects cosignatures of ours
-//	record/       serves the log over HTTP
-//	integrity/    verifies signatures and files in the background
-//	logscan/      searches the stored log
+//	readiness/    whether the party can warn and be warned; reminds the technicians
+//	witness/      cosigns peers' checkpoints, collects cosignatures of ours, and serves the
+//	              newest over HTTP
+//	guard/        verifies signatures and files in the background
 //	backups/      the node's own backups
 //
 // [Found], [Restore] and [Recover] prepare the data directory of a stopped node. The tests of a

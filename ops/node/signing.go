@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// The methods here join the lines to package heads, so that a node which has gone back in time
+// The methods here join the lines to guard.Heads, so that a node which has gone back in time
 // gives nobody a second history of our log, and so that we help a peer to which that has happened.
 
 // awaitMaySign returns nil if this node may sign a head of our log. It first waits for the peers'

@@ -20,7 +20,7 @@ var Edits = []network.Edit{
 	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + network.StartupMessage + "\")\n	log.Info(\"node is up\","},
 	// Let the cheating node keep signing, although its peers hold tree heads that its log
 	// contradicts.
-	{"ops/node/internal/guard/heads_guard.go", "func (g *Heads) MaySign() error {\n", "func (g *Heads) MaySign() error {\n	if ledger.SimulatesAnyViolation() {\n		return nil\n	}\n"},
+	{"ops/node/internal/guard/heads.go", "func (g *Heads) MaySign() error {\n", "func (g *Heads) MaySign() error {\n	if ledger.SimulatesAnyViolation() {\n		return nil\n	}\n"},
 
 	// Let the node export a forged log, and sign tenders for it ("rewrite", "two-logs").
 	{"ops/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},

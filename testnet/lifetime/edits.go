@@ -29,7 +29,7 @@ var Edits = []network.Edit{
 	{"cmd/hotline/internal/cli/lifetime.go", "", aheadSource},
 	{"cmd/hotline/internal/cli/app.go", "Clock: time.Now,", "Clock: shiftedClock(time.Now),"},
 	{"ops/node/internal/group/lifetime.go", "", lifelineSource},
-	{"ops/node/internal/group/steady.go", "return t.Round(0), ", "return t.Round(0).Add(time.Duration(jumped.Load())), "},
+	{"ops/node/internal/group/clock_steady.go", "return t.Round(0), ", "return t.Round(0).Add(time.Duration(jumped.Load())), "},
 	// No node may become a service of the machine on which this runs.
 	{"ops/setup/service.go", `systemd: "/run/systemd/system"`, `systemd: "no-systemd"`},
 }

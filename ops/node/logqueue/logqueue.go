@@ -1,6 +1,6 @@
 // Package logqueue keeps a process working while nobody reads its log, as after Ctrl-S in a
 // terminal, or with a hung journal. Lines wait in a limited queue. Those that do not fit, or that
-// the log refuses, are dropped, and a later line says how many.
+// the log refuses, are dropped, and a later line says how many. Start with [New].
 package logqueue
 
 import (

@@ -1,6 +1,3 @@
-// Package page turns a panic in a page channel into an error. Channels parse untrusted answers
-// with large libraries. If a bug in one crashed the node, every other node would try to send the
-// same page, and crash too.
 package page
 
 import (
@@ -8,8 +5,11 @@ import (
 	"runtime"
 )
 
-// containPanic calls f, and returns its error, or one that reports its panic. Each goroutine of a channel
-// needs its own call.
+// containPanic calls f, and returns its error, or one that reports its panic. Each goroutine of a
+// channel needs its own call.
+//
+// Channels parse untrusted answers with large libraries. If a bug in one crashed the node, every
+// other node would try to send the same page, and crash too.
 func containPanic(f func() error) (err error) {
 	defer func() {
 		value := recover()

@@ -6,7 +6,7 @@
 // targets, but never a statement's text. [Open] builds a [Pager] from the
 // configuration, [Pager.Deliver] sends a notice, and [Pager.KeepTesting] tests each channel daily.
 // Each implementation of [Channel] has its own file: http, mail, webhook, alertmanager, syslog,
-// command.
+// command, sip. The last rings a telephone, and the files sip_*.go make its calls.
 //
 // An address counts as refused if the exchange does not put a call through, a mail server rejects
 // the recipient, or an http channel answers 400, 403, 404, 410 or 422. An exchange's 403 may mean

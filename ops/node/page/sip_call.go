@@ -1,9 +1,3 @@
-// Package page rings a telephone through a SIP exchange (RFC 3261), and plays a tone to whoever
-// answers. Each call has its own connection. The node does not register, and takes no calls.
-//
-// Messages and transactions are sipgo's. Its transports and dialogs are not used: they dial any
-// host that a response names, give up after ten provisional responses, and leave a call open whose
-// answer crosses the CANCEL.
 package page
 
 import (
@@ -17,11 +11,18 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
+// This file rings a telephone through a SIP exchange (RFC 3261), and plays a tone to whoever
+// answers. Each call has its own connection. The node does not register, and takes no calls.
+//
+// Messages and transactions are sipgo's. Its transports and dialogs are not used: they dial any
+// host that a response names, give up after ten provisional responses, and leave a call open whose
+// answer crosses the CANCEL.
+
 // hangUpTimeout limits the wait for the exchange to confirm a CANCEL or a BYE.
 const hangUpTimeout = 2 * time.Second
 
-// sipExchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the default
-// domain is the host of Server.
+// sipExchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the
+// default domain is the host of Server.
 type sipExchange struct {
 	Server    string // host and port
 	Transport string // udp, tcp or tls

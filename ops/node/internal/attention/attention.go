@@ -360,7 +360,7 @@ func (l *lister) suspensions() (items []Item) {
 }
 
 // Finding returns the item of a readiness finding. It sets no pages: a finding must page also
-// without a leader, so package reminder decides when, and which node sends.
+// without a leader, so readiness.Reminder decides when, and which node sends.
 func Finding(x *ready.Finding, now hotline.Time) Item {
 	it := newItem(desk.CauseFinding, desk.StepLook, desk.DutyView{Status: hotline.Actual,
 		Precedence: hotline.Routine, Opened: now, Deadline: x.Date})

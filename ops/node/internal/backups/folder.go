@@ -1,6 +1,6 @@
 // Package backups holds the parts of a node's own backups: the folder that keeps them, the stream
 // over which a process without keys fetches one from the running node, and the node's memory of
-// the last good one.
+// the last good one. They are [Folder], [Source] and [Monitor].
 //
 // A backup holds entries and a snapshot of exactly their size, both signed with the log key.
 // replica.Seed turns it into the start of a new group. The mark "restored" keeps the node from

@@ -1,6 +1,6 @@
 // Package board keeps a node's list of what needs a person. It gathers the facts from the ledger
 // and the log, and has package attention make the list. Once a second it looks for items that need
-// a page which the ledger does not ask for.
+// a page which the ledger does not ask for. Start with [Board].
 //
 // Every node keeps its own board. So a desk rings also if it is connected to a follower, and a new
 // leader needs only to know which pages have gone out (package pager).

@@ -1,6 +1,6 @@
 // Package desks answers the requests of officers' desks. Package desk defines the protocol, and has
 // checked a request's form and the officer's role before it arrives here. Every node answers
-// requests, and forwards changes to the leader.
+// requests, and forwards changes to the leader. Start with [Dispatcher].
 //
 // A desk may be too old for the protocol version (suite) that an amendment brings in. Desks do not
 // report which suites they know. But such a desk refuses the amendment and then asks for it again,

@@ -1,10 +1,11 @@
 // Package endpoint owns a node's sockets and authenticates the QUIC connections on them. Peers,
 // officers and the other nodes of our group share the sockets: ALPN selects the protocol, and the
 // caller's TLS key must be on the roster for that protocol. TLS names, certificate chains and
-// session tickets are ignored (SPEC §9.3).
+// session tickets are ignored (SPEC §9.3). Start with [Open].
 //
-// The roster lists the keys that may connect. When a key leaves it, that key's connections are
-// closed.
+// The [Roster] lists the keys that may connect: those of the nodes of our group, of the nodes of
+// our peers, and of our officers. A [RosterTracker] derives it from the directories and suspensions
+// in force. When a key leaves it, that key's connections are closed.
 //
 // Strangers must not be able to keep others out. So there is a fixed number of slots for unfinished
 // handshakes, and half of them are reserved for known addresses. A node that has just started knows
@@ -12,7 +13,7 @@
 // only a few slots.
 //
 // With listen_tcp the same packets also arrive over TCP. It costs an attacker nothing to hold a
-// slot with an idle TCP connection, so TCP may take only a part of the slots. internal/paths
+// slot with an idle TCP connection, so TCP may take only a part of the slots. Package transport
 // chooses the path of each connection that a node or a desk dials.
 package endpoint
 

@@ -1,5 +1,3 @@
-// Package endpoint decides who may connect to a node: the nodes of its group, the nodes of its peers,
-// and its officers. It derives the list from the directories and suspensions in force.
 package endpoint
 
 import (

@@ -85,19 +85,19 @@ func (t *RosterTracker) RebuildRoster() {
 	}
 }
 
-// CallerByKey implements endpoint.admitter.
+// CallerByKey implements admitter.
 func (t *RosterTracker) CallerByKey(alpn string, key keys.Public) (Caller, bool) {
 	c, ok := t.Get().callers[alpn][key.ID()]
 	return c, ok
 }
 
-// GroupNodeByName implements endpoint.admitter.
+// GroupNodeByName implements admitter.
 func (t *RosterTracker) GroupNodeByName(name string) (hotline.Node, bool) {
 	n, ok := t.Get().Nodes[name]
 	return n, ok
 }
 
-// HasNode implements endpoint.admitter.
+// HasNode implements admitter.
 func (t *RosterTracker) HasNode(match func(hotline.Node) bool) bool {
 	r := t.Get()
 	for _, n := range r.Nodes {

@@ -1,7 +1,7 @@
 // Package filestore keeps a node's copies of the sealed files that statements refer to (SPEC §9.9).
 // The leader downloads files from other parties, and every node copies those that another node of
 // its group holds. The index of files is rebuilt from the log at each start, so only the files
-// themselves are stored.
+// themselves are stored. Start with [Store].
 package filestore
 
 import (

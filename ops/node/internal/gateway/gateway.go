@@ -1,5 +1,5 @@
 // Package gateway exchanges envelopes as files or mail where there is no direct line, for example
-// across a one-way link (SPEC §9.7).
+// across a one-way link (SPEC §9.7). Start with [Gateway].
 //
 // An external program collects files from the directory "out" and drops files from other parties
 // into "in". The gateway deletes a file from "in" once the ledger has its content and the receipt

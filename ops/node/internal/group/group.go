@@ -1,6 +1,14 @@
-// Package group connects a node to the other nodes of its party. It sends requests to the leader or
-// to one node, proposes commands with a time that a quorum of clocks confirms, and tracks how far
-// this node has got in taking over as leader.
+// Package group connects a node to the other nodes of its party, and watches whether the node is
+// fit to work with them. Start with [Group].
+//
+//   - A Group sends requests to the leader or to one node (group.go, message.go), and fetches the
+//     entries that this node lacks (history.go). Its gates tell how far the node has got in taking
+//     over as leader (gate.go).
+//   - [Group.Propose] gives each command a time that a quorum of clocks confirms (clock.go). A
+//     [SteadyClock] holds back jumps of the wall clock, and a [ClockGuard] makes a leader with a
+//     wrong clock hand over.
+//   - A [PulseMonitor] notices that a loop of the node stands still, and a [DiskPulse] that its
+//     disk is slow.
 package group
 
 import (

@@ -1,11 +1,3 @@
-// Package group notices that a loop of the node stands still, whatever the cause. Each loop that a
-// guarantee needs shows that it turns. One that does not for 30 ticks makes the node stuck.
-//
-// The monitor counts its own ticks, and reads no clock. So a machine that was suspended, or whose
-// clock has jumped, has missed one tick and is not stuck.
-//
-// Nor does the wait for a slow write to Raft's log count. A restart would not help, and that write
-// has its own timeout, disk_wait.
 package group
 
 import (
@@ -26,7 +18,16 @@ const maxMissed = 30
 // PulseHook is called at each turn of a loop. A test blocks in it to freeze that loop.
 type PulseHook func(loop string)
 
-// PulseMonitor watches the loops of one node. The zero value is ready for concurrent use.
+// PulseMonitor notices that a loop of the node stands still, whatever the cause. Each loop that a
+// guarantee needs shows that it turns. One that does not for 30 ticks makes the node stuck.
+//
+// The monitor counts its own ticks, and reads no clock. So a machine that was suspended, or whose
+// clock has jumped, has missed one tick and is not stuck.
+//
+// Nor does the wait for a slow write to Raft's log count. A restart would not help, and that write
+// has its own timeout, disk_wait.
+//
+// The zero value is ready for concurrent use.
 type PulseMonitor struct {
 	Hook PulseHook
 	Disk DiskPulse

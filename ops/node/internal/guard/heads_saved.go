@@ -161,3 +161,19 @@ func (g *Heads) checkDamage() error {
 		"nothing is signed before %v have said which head of this log they hold; only if you know that no entry is lost, "+
 		"stop the node, move that file away and start again", g.savedPath(), hotline.Printable(g.damaged.Error()), silent)
 }
+
+// SavedIn returns the heads that peers had shown to the node of a data directory, and that its log
+// does not extend. It verifies none. A damaged file gives none, as the peers hold what it held.
+func SavedIn(dataDir string) (list []*recovery.Head) {
+	raw, err := chain.ReadFile(filepath.Join(dataDir, savedFile), maxSavedFile)
+	var file savedHeads
+	if err != nil || json.Unmarshal(raw, &file) != nil {
+		return nil
+	}
+	for _, x := range file.Heads {
+		if x.Head != nil {
+			list = append(list, x.Head)
+		}
+	}
+	return list
+}

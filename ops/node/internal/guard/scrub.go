@@ -15,6 +15,9 @@ import (
 
 // Scrubber periodically reads the whole log from disk and compares it with the Merkle tree in
 // memory, because disk damage stays hidden until a file is read.
+//
+// It runs once a day, and at once when a reader meets damage. A node with damaged files must stop,
+// because it could no longer prove what it has signed.
 type Scrubber struct {
 	Store *store.Store
 	Log   *slog.Logger

@@ -1,18 +1,3 @@
-// Package guard checks the committed log in the background, and stops the process if it finds
-// a bad signature or a damaged file.
-//
-//   - Verification (verify.go). The leader verifies signatures before it proposes a command. Every
-//     other node verifies them after the commit, with the keys in its own ledger (ledger.Judge),
-//     and so notices a faulty leader. Apply never waits for this: a slow node catches up later, and
-//     resumes after a restart. The ledger remembers only 64 directories, so an entry that was
-//     signed under a forgotten one is skipped with a warning.
-//   - The scrub (scrub.go) reads the log's files again once a day, and at once when a reader meets
-//     damage. A node with damaged files must stop, because it could no longer prove what it has
-//     signed.
-//
-// Verification and the opening of received bodies yield to live traffic: both wait for a tenth of a
-// second without a commit, but ten seconds at most. So a burst of statements gets its receipts
-// first.
 package guard
 
 import (
@@ -28,6 +13,14 @@ import (
 // Verifier checks the signature of every committed statement, tender and receipt. A node verifies
 // its own proposals before the commit; this catches what another leader proposed, without slowing
 // Apply.
+//
+// It uses the keys in the node's own ledger (ledger.Judge), and so notices a faulty leader. A slow
+// node catches up later, and resumes after a restart. The ledger remembers only 64 directories, so
+// an entry that was signed under a forgotten one is skipped with a warning.
+//
+// Verification and the opening of received bodies yield to live traffic: both wait for a tenth of a
+// second without a commit, but ten seconds at most. So a burst of statements gets its receipts
+// first.
 type Verifier struct {
 	Store    *store.Store
 	Log      *slog.Logger

@@ -1,9 +1,3 @@
-// Package keyring tells a node which convention and directories apply. They have two sources: the
-// documents folder, read once at the start, and the ledger, which takes over as it fills.
-//
-// A node copies accepted documents and suspensions to its data directory. After a start, its ledger
-// is not up to date until the group has a leader. But to elect one, the node must already know the
-// other nodes from the newest directory.
 package keyring
 
 import (
@@ -19,7 +13,8 @@ import (
 	"example.org/hotline/ops/party/ceremony"
 )
 
-// Documents looks up conventions and directories in two sources: the documents folder and the ledger.
+// Documents tells a node which convention and directories apply. They have two sources: the
+// documents folder, read once at the start, and the ledger, which takes over as it fills.
 type Documents struct {
 	Party  hotline.Party // our party
 	Folder *ceremony.Documents

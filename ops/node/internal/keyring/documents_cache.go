@@ -33,9 +33,9 @@ const (
 	writeRetry = time.Minute
 )
 
-// DocumentCache keeps the accepted documents and the suspensions on disk. A starting node has no ledger
-// until its group has a leader, yet it must know the group's nodes to elect one, and which keys to
-// refuse.
+// DocumentCache keeps the accepted documents and the suspensions on disk. A starting node has no
+// ledger until its group has a leader, yet it must know the group's nodes to elect one, and which
+// keys to refuse.
 type DocumentCache struct {
 	dir       string
 	changed   chan struct{}

@@ -1,19 +1,3 @@
-// Package keyring holds a node's private keys, picks the ones in force, and guards their rotation
-// and destruction. It never holds an officer's key.
-//
-// # Rotation
-//
-//   - A node holds retired, current and next keys, and finds each by its id. The directory in the
-//     log selects among them, so all nodes change over at one entry and none restarts.
-//   - The leader asks every node whether it holds the new keys, before it proposes a directory that
-//     names them.
-//   - A key is decrypted at its first use, so years of rotation do not slow a start.
-//   - A party erases old bodies by destroying the key that opens them. The order to do so is a
-//     special value in an existing field of the directory (SPEC §5.3 rule 16). So it needs no new
-//     format, and reaches every node, also one that joins later.
-//   - The group refuses that order while it still needs the key, for example to open a draft. But
-//     it accepts a directory that also changes something else, because that change may revoke a
-//     stolen key. The destruction then waits.
 package keyring
 
 import (
@@ -196,6 +180,21 @@ func (k *Keyring) OpenBody(st *hotline.Statement) (hotline.Body, error) {
 		return nil, err
 	}
 	return st.Disclose(blind, body)
+}
+
+// OpenNote decrypts the text of a note with whichever of our sealing keys it was sealed to. The
+// blind is nil if that fails. A note delays no destruction of a key: erasing is what that is for.
+func (k *Keyring) OpenNote(n *hotline.CaseNote) (blind, text []byte, destroyed bool) {
+	id, ok := n.SealedTo()
+	if !ok {
+		return nil, nil, false
+	}
+	if key, err := k.Group.Key(keys.PurposeSealing, id); err == nil {
+		if blind, text, err := n.Open(key.Sealing); err == nil {
+			return blind[:], text, false
+		}
+	}
+	return nil, nil, k.docs.OwnDirectory().Destroys(id)
 }
 
 // IsSealedToLostKey reports whether a statement is sealed to a key of ours that this node no longer

@@ -1,20 +1,3 @@
-// Package membership makes the Raft group follow the list of nodes in our directory, and keeps the
-// nodes in touch while machines are replaced.
-//
-// The nodes' addresses come from our newest proven directory, in the ledger or in the documents
-// folder. Directories come through the leader, and a node accepts only a leader that it knows from
-// a directory. So a node that has missed a directory might never accept the new machine that could
-// send it. Four rules keep a group working while its machines are replaced:
-//
-//   - A node without a leader asks the others for a newer directory, and verifies it.
-//   - Each node takes a snapshot when the directory's nodes change, so a restart knows them.
-//   - While a new node leads, the followers offer the directory to the peers, which may not know
-//     that node yet.
-//   - A node that leaves the directory is shut out at once, since it may be stolen. If the others
-//     have no quorum without it, it is admitted again until the group can remove it.
-//
-// The leader adds nodes, promotes them when they have caught up, and removes them. Technicians
-// only sign a directory, as with hotline node add. A command to the leader could contradict it.
 package membership
 
 import (

@@ -1,6 +1,6 @@
 // Package nodetest gives the tests of one component what it needs from its node: a ledger, a group
 // and a line. They are the real ones, on virtual time and a network in memory, but the test writes
-// the answers of the other nodes. Only tests import this package.
+// the answers of the other nodes. Only tests import this package. Start with [Run].
 package nodetest
 
 import (

@@ -1,11 +1,3 @@
-// Package pager keeps the officers' addresses and languages that were set while the group ran.
-// They take the place of the [[officer]] tables of each node's configuration.
-//
-// The nodes pass them to each other directly, and the newest setting wins. They are in no directory
-// and no log, so they reach no other party, and a node of an older release can stay in the group.
-//
-// Older nodes could not read them in the ledger's state. An exchange starts when the digests in the
-// nodes' readiness reports differ.
 package pager
 
 import (
@@ -51,7 +43,15 @@ type AddressConfig struct {
 	Replaced func(channel, officer string)
 }
 
-// AddressBook is safe for concurrent use.
+// AddressBook keeps the officers' addresses and languages that were set while the group ran. They
+// take the place of the [[officer]] tables of each node's configuration. It is safe for concurrent
+// use.
+//
+// The nodes pass them to each other directly, and the newest setting wins. They are in no directory
+// and no log, so they reach no other party, and a node of an older release can stay in the group.
+//
+// Older nodes could not read them in the ledger's state. An exchange starts when the digests in the
+// nodes' readiness reports differ.
 type AddressBook struct {
 	AddressConfig
 	saving  sync.Mutex // held while the settings are changed and saved

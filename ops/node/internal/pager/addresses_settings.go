@@ -166,8 +166,8 @@ func load(data string) (s settings, err error) {
 	return s.merge(nil, nil), nil
 }
 
-// GatherAddresses saves the newest of the addresses in some backups or data directories in a new data
-// directory. It skips a damaged file, as a node that starts does.
+// GatherAddresses saves the newest of the addresses in some backups or data directories in a new
+// data directory. It skips a damaged file, as a node that starts does.
 func GatherAddresses(data string, from []string) error {
 	var all settings
 	for _, dir := range from {
@@ -180,16 +180,18 @@ func GatherAddresses(data string, from []string) error {
 	return store.Replace(filepath.Join(data, config.AddressesFile), all.encode(), true)
 }
 
-// SavedAddresses returns the officers as the node of this configuration pages them. The node need not run.
+// SavedAddresses returns the officers as the node of this configuration pages them. The node need
+// not run.
 func SavedAddresses(cfg *config.Config, directories []*hotline.SignedDirectory) ([]config.Officer, error) {
 	s, err := load(cfg.Data)
 	return withoutRemoved(s.over(cfg), directories), err
 }
 
-// StrandedAddresses returns a warning for each officer whose saved address is for a channel that cfg lacks,
-// while one from cfg is in use: after a channel is renamed, that may be the one which was replaced.
+// StrandedAddresses returns a warning for each officer whose saved address is for a channel that
+// cfg lacks, while one from cfg is in use: after a channel is renamed, that may be the one which
+// was replaced.
 func StrandedAddresses(cfg *config.Config) (warnings []string) {
-	s, _ := load(cfg.Data) // Saved reports the error
+	s, _ := load(cfg.Data) // SavedAddresses reports the error
 	for _, o := range cfg.Officers {
 		lost := slices.IndexFunc(s, func(x setting) bool {
 			_, err := findChannel(cfg, x.Channel)

@@ -1,12 +1,3 @@
-// Package pager tells an outside service, again and again, that the group can commit and wake
-// somebody. The service raises the alarm when that stops, which a dead group cannot do itself.
-//
-// Nothing here may depend on lines, peers or readiness findings: another party must not be able to
-// raise that alarm.
-//
-// For the same reason a missed call fails its attempt but not the channel: a peer's FLASH to a
-// sleeper would stop the heartbeat. Each beat follows a Raft barrier, which proves a quorum of
-// disks and adds nothing to the log.
 package pager
 
 import (
@@ -27,7 +18,16 @@ const (
 	failuresForAlarm = 3
 )
 
-// Heartbeat sends the heartbeat while its node leads.
+// Heartbeat tells an outside service, again and again, that the group can commit and wake somebody.
+// The service raises the alarm when that stops, which a dead group cannot do itself. A node sends
+// the heartbeat while it leads.
+//
+// Nothing here may depend on lines, peers or readiness findings: another party must not be able to
+// raise that alarm.
+//
+// For the same reason a missed call fails its attempt but not the channel: a peer's FLASH to a
+// sleeper would stop the heartbeat. Each beat follows a Raft barrier, which proves a quorum of
+// disks and adds nothing to the log.
 type Heartbeat struct {
 	Send  func(context.Context) error // nil if no heartbeat is configured
 	Every time.Duration

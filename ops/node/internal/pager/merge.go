@@ -1,8 +1,3 @@
-// Package pager decides which pages go out when many duties towards one party are open. People who
-// get a page a second cannot find the one from another party among them.
-//
-// A page that is merged into another is never started, so the log holds no intent and no result for
-// it: the record lists exactly the messages that were sent (SPEC §6.10).
 package pager
 
 import (
@@ -16,6 +11,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 )
+
+// This file decides which pages go out when many duties towards one party are open. People who get
+// a page a second cannot find the one from another party among them.
+//
+// A page that is merged into another is never started, so the log holds no intent and no result for
+// it: the record lists exactly the messages that were sent (SPEC §6.10).
 
 const (
 	// maxUnmerged is the most open pages that a queue may have before its pages are merged.
@@ -66,8 +67,8 @@ type cover struct {
 	repeat uint64 // repeat number of the merged page
 }
 
-// MergedPages tracks which pages one leader has merged. The zero value is ready to use: a new leader
-// reads from the open pages what its predecessor has merged.
+// MergedPages tracks which pages one leader has merged. The zero value is ready to use: a new
+// leader reads from the open pages what its predecessor has merged.
 type MergedPages struct {
 	sizes  map[queue]int
 	covers map[uint64]cover // the pages that a merged page covers, by due entry

@@ -1,5 +1,6 @@
 // Package readiness gathers the facts that ready.Check judges, from the ledger and from all nodes
-// of the group, and reminds technicians of findings that persist.
+// of the group, and reminds technicians of findings that persist. Start with [Checker]. A [Poller]
+// fetches the reports of the other nodes, and a [Reminder] decides when to page.
 //
 // Each node asks every other for its report, not only the leader: the answer is needed most when
 // there is none.

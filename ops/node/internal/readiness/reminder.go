@@ -1,209 +1,188 @@
-// Package readiness decides when to page the technicians about readiness findings. It pages
-// sparingly, because people who are paged for every restart, or every minute for the same fault,
-// switch the channel off.
-//
-// Findings page from every node, since there may be no leader. A node stands down only when another
-// reports that it has woken a technician.
 package readiness
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
-	"strings"
+	"sync"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/node/internal/attention"
 )
-
-// pace holds, for each severity, how long a finding must last before its first page, and the pause
-// between reminders.
-var pace = map[ready.Severity]struct{ patience, again time.Duration }{
-	ready.Broken:   {time.Minute, 4 * time.Hour},
-	ready.Degraded: {10 * time.Minute, 24 * time.Hour},
-	ready.Soon:     {10 * time.Minute, 7 * 24 * time.Hour},
-}
 
 const (
-	// usualGap is the least time between two pages. A finding that is absent for this long is
-	// forgotten, and pages as a new one if it returns.
-	usualGap = 10 * time.Minute
-	// urgentGap is the least time between two pages if there is a Broken finding that the last page
-	// did not name.
-	urgentGap = time.Minute
-	// lastDays is the period before a finding's date, such as a key's expiry, in which its page is
-	// repeated daily.
-	lastDays = 14 * 24 * time.Hour
+	// turn is how long a node waits for each node ahead of it to wake a technician. It covers a
+	// telephone call and a poll of the group.
+	turn = 45 * time.Second
+	// pagedFor is how long a node reports that it has paged a finding. The same finding may be due
+	// at another node up to usualGap later.
+	pagedFor = usualGap + 5*time.Minute
 )
 
-// Other parties can cause these findings by lying about the time.
-const (
-	peerClock         ready.Code = "peer-clock"
-	clockContradicted ready.Code = "clock-contradicted"
-	// maxClockPages limits the pages about clockContradicted, until it has been absent for
-	// clockPagesRenewed. A wrong clock comes with a start of the node, which renews them too.
-	maxClockPages     = 3
-	clockPagesRenewed = 7 * 24 * time.Hour
-)
-
-// PagesNobody reports whether a finding is only shown, because another party can raise it at
-// will, or it is a step of the installation, or nothing can repair it.
-func PagesNobody(f ready.Finding) bool {
-	return f.Code == peerClock || f.Code == "no-lists" || f.Code == "not-joined" ||
-		f.Code == "leaving" || f.Code == "left"
+// Reminder decides when this node pages the technicians. There may be no leader, so each node
+// judges for itself, and the nodes take turns. A node stands down only when another reports that it
+// has woken somebody, never because another ought to. The zero value is ready for concurrent use.
+type Reminder struct {
+	mu        sync.Mutex
+	schedule  reminderSchedule
+	call      *call
+	paged     map[string]time.Time // when this node woke a technician, by findingKey
+	now       time.Time            // of the last Update
+	sightings map[string]*sighting // by findingKey
 }
 
-// isUnprovenClaim reports whether a finding rests on the unsigned word of another party or a
-// witness, who could make it come and go. Such a finding is not paged sooner for having been
-// absent.
-func isUnprovenClaim(f *ready.Finding) bool {
-	return f.Code == ready.LogDisputed || f.Code == ready.WitnessRefuses
+// sighting tells the pages about a finding's return from those about its earlier appearance. It is
+// kept for as long as another node may report one of those.
+type sighting struct {
+	seen   time.Time
+	absent bool
+	// cleared is nil until the finding returns. It then holds the nodes that have since reported no
+	// page about it. Reports give no time for a page, so only these nodes' pages are surely new.
+	cleared map[string]bool
 }
 
-// reminderSchedule remembers which readiness findings were paged, and when. The zero value is ready to use.
-type reminderSchedule struct {
-	known  map[string]*history
-	last   time.Time    // time of the last regular page
-	broken []ready.Code // findings of severity Broken in that page
-
-	// extra is set if a page is due only because a finding has returned. Such a page leaves the
-	// times of the regular ones alone, so that a flapping finding delays no other.
-	extra   bool
-	lastAny time.Time // time of the last page, regular or extra
-
-	checked    time.Time // of the last call of DueFindings
-	clockPages int
-	clockSeen  time.Time // when clockContradicted was last found
-
-	// claims holds when each unproven claim may be paged next, by findingKey. It outlasts the
-	// history.
-	claims map[string]time.Time
-}
-
-// history holds when one finding was seen and is paged next. It is kept for usualGap after the
-// finding disappears, so that a flapping finding pages less and less often.
-type history struct {
-	since time.Time // when the finding appeared; zero while it is absent
-	seen  time.Time
-	next  time.Time // when this finding is paged next
-
-	paged time.Time // when a page last named it
-	// returnPatience is how long it must last to be paged again after an absence. It is zero if a
-	// return is not paged.
-	returnPatience time.Duration
-}
-
-// returnIsDue reports whether the finding has come back since its last page, and has lasted.
-func (h *history) returnIsDue(now time.Time) bool {
-	return h.returnPatience > 0 && h.since.After(h.paged) && now.Sub(h.since) >= h.returnPatience
-}
-
-// pagesOnReturn reports whether a finding is paged again if it comes back soon after a repair.
-// clockContradicted is not, because other parties could use that to exceed maxClockPages.
-func pagesOnReturn(f *ready.Finding) bool {
-	return f.Severity == ready.Broken && f.Code != clockContradicted
-}
-
-// findingKey identifies a finding across checks. It leaves out the text, whose numbers change all
-// the time.
-func findingKey(f *ready.Finding) string {
-	return string(f.Code) + " " + string(f.Severity) + " " + strings.Join(f.About, " ")
-}
-
-// DueFindings takes the current findings and returns those to name in a page now, or nil if no page
-// is due. A page names every finding that has lasted long enough, so that their later reminders
-// coincide.
-func (s *reminderSchedule) DueFindings(current []ready.Finding, now time.Time) (toPage []ready.Finding) {
-	// A clock that was set back must not put off the next page.
-	if s.known == nil || s.checked.Sub(now) > urgentGap {
-		*s = reminderSchedule{known: map[string]*history{}, claims: map[string]time.Time{}}
-	}
-	maps.DeleteFunc(s.claims, func(_ string, next time.Time) bool { return !now.Before(next) })
-	s.checked = now
-	due, gap := false, usualGap
-	returned := false
-	for _, f := range s.thatPage(current, now) {
-		h := cmp.Or(s.known[findingKey(&f)], &history{next: s.claims[findingKey(&f)]})
-		s.known[findingKey(&f)] = h
-		if h.seen = now; h.since.IsZero() {
-			h.since = now
-		}
-		if now.Sub(h.since) < pace[f.Severity].patience {
-			continue
-		}
-		toPage = append(toPage, f)
-		returned = returned || h.returnIsDue(now)
-		if !now.Before(h.next) {
-			if due = true; f.Severity == ready.Broken && !slices.Contains(s.broken, f.Code) {
-				gap = urgentGap
-			}
-		}
-	}
-	for k, h := range s.known {
-		if away := now.Sub(h.seen); away >= usualGap {
-			delete(s.known, k)
-		} else if away != 0 {
-			h.since = time.Time{}
-		}
-	}
-	regular := due && now.Sub(s.last) >= gap
-	s.extra = !regular && returned && now.Sub(s.lastAny) >= urgentGap
-	if !regular && !s.extra {
-		return nil
-	}
-	return toPage
-}
-
-// thatPage returns the findings that may page, worst first, with the severity that sets their pace.
-func (s *reminderSchedule) thatPage(current []ready.Finding, now time.Time) (list []ready.Finding) {
-	if now.Sub(s.clockSeen) >= clockPagesRenewed {
-		s.clockPages = 0
+// trackReturns notes which findings have come back, and forgets our earlier pages about them.
+func (t *Reminder) trackReturns(nodes []ready.Node, current []ready.Finding) {
+	if t.sightings == nil {
+		t.sightings = map[string]*sighting{}
 	}
 	for _, f := range current {
-		switch {
-		case PagesNobody(f):
-		case f.Code == clockContradicted:
-			if s.clockSeen = now; s.clockPages < maxClockPages {
-				f.Severity = ready.Broken // warnings work, but each entry gets a wrong time for good
-				list = slices.Insert(list, 0, f)
+		if !pagesOnReturn(&f) {
+			continue
+		}
+		key := findingKey(&f)
+		s := cmp.Or(t.sightings[key], &sighting{})
+		t.sightings[key] = s
+		s.seen = t.now
+		if s.absent {
+			s.cleared = map[string]bool{}
+			delete(t.paged, key)
+		}
+		for _, n := range nodes {
+			if s.cleared != nil && n.Silent == 0 && !slices.Contains(n.Paged, key) {
+				s.cleared[n.Name] = true
 			}
-		default:
-			list = append(list, f)
 		}
 	}
-	return list
+	for key, s := range t.sightings {
+		s.absent = !s.seen.Equal(t.now)
+		if t.now.Sub(s.seen).Abs() >= usualGap+pagedFor {
+			delete(t.sightings, key)
+		}
+	}
 }
 
-// RecordPage records that the findings which DueFindings has just returned are being paged.
-func (s *reminderSchedule) RecordPage(findings []ready.Finding, now time.Time) {
-	s.lastAny = now
-	for _, f := range findings {
-		h := s.known[findingKey(&f)]
-		if pagesOnReturn(&f) && h.since.After(h.paged) {
-			h.returnPatience = min(max(2*h.returnPatience, pace[f.Severity].patience), pace[f.Severity].again)
-		}
-		h.paged = now
+// hasPaged reports whether a node has woken a technician about a finding since its last return.
+func (t *Reminder) hasPaged(n *ready.Node, key string) bool {
+	s := t.sightings[key]
+	return slices.Contains(n.Paged, key) && (s == nil || s.cleared == nil || s.cleared[n.Name])
+}
+
+// call is the newest page that was due.
+type call struct {
+	attention.Call
+	findings []string // by findingKey
+	since    time.Time
+	sending  bool // it is this node's turn
+	woke     bool
+}
+
+// Update takes the current facts and findings, and returns the findings that have just become due.
+func (t *Reminder) Update(f *ready.Facts, current []ready.Finding, technicians []string) (due []ready.Finding) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.now = f.Now.Std()
+	t.trackReturns(f.Nodes, current)
+	if due = t.schedule.DueFindings(current, t.now); due != nil {
+		t.schedule.RecordPage(due, t.now)
+		t.call = newCall(f, due, technicians)
 	}
-	if s.extra {
+	c := t.call
+	if c == nil {
+		return due
+	}
+	// The call lasts as long as the schedule remembers a finding, so that a flapping one is paged.
+	// But once somebody is awake, it need not outlast a finding that would page again.
+	open := slices.DeleteFunc(slices.Clone(c.findings), func(key string) bool {
+		h := t.schedule.known[key]
+		return h == nil || c.woke && t.sightings[key] != nil && t.now.Sub(h.seen) >= urgentGap
+	})
+	unpaged := func(key string) bool {
+		return !slices.ContainsFunc(f.Nodes, func(n ready.Node) bool {
+			return n.Name != f.Self && t.hasPaged(&n, key)
+		})
+	}
+	if len(open) == 0 || !c.woke && !slices.ContainsFunc(open, unpaged) {
+		t.call = nil
+	} else if t.now.Sub(c.since).Abs() >= time.Duration(nodesAhead(f))*turn {
+		c.sending = true
+	}
+	return due
+}
+
+func newCall(f *ready.Facts, due []ready.Finding, technicians []string) *call {
+	c := &call{since: f.Now.Std(), Call: attention.Call{Since: f.Now,
+		Key: fmt.Sprintf("not-ready-%s-%d", f.Self, f.Now), Item: attention.Finding(&due[0], f.Now)}}
+	c.Item.Who, c.Item.Duty.Deadline = technicians, 0
+	for _, x := range due {
+		if c.findings = append(c.findings, findingKey(&x)); !slices.Contains(c.Codes, string(x.Code)) {
+			c.Codes = append(c.Codes, string(x.Code))
+		}
+	}
+	return c
+}
+
+// nodesAhead counts the nodes whose turn comes before this one's. The turns go by name, first to
+// the nodes with a channel that is not known to fail, and then to the others with a channel.
+func nodesAhead(f *ready.Facts) (n int) {
+	for _, works := range []bool{true, false} {
+		for _, x := range f.Nodes {
+			switch {
+			case len(x.Channels) == 0 || works != (len(x.Channels) > len(x.Failing)):
+			case x.Name == f.Self:
+				return n
+			default:
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// Calls returns the page that this node has to send, if any.
+func (t *Reminder) Calls() []attention.Call {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.call == nil || !t.call.sending {
+		return nil
+	}
+	return []attention.Call{t.call.Call}
+}
+
+// Woke records that a channel which wakes people has taken the page with this key.
+func (t *Reminder) Woke(key string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.call == nil || t.call.Key != key {
 		return
 	}
-	s.last = now
-	s.broken = nil
-	for _, f := range findings {
-		again := pace[f.Severity].again
-		if f.Date != 0 {
-			untilLastDays := f.Date.Std().Sub(now) - lastDays
-			again = min(again, max(untilLastDays, 24*time.Hour))
-		}
-		s.known[findingKey(&f)].next = now.Add(again)
-		if isUnprovenClaim(&f) {
-			s.claims[findingKey(&f)] = now.Add(again)
-		}
-		if f.Severity == ready.Broken {
-			s.broken = append(s.broken, f.Code)
-		}
+	if t.call.woke = true; t.paged == nil {
+		t.paged = map[string]time.Time{}
 	}
-	if slices.Contains(s.broken, clockContradicted) {
-		s.clockPages++
+	for _, finding := range t.call.findings {
+		t.paged[finding] = t.now
 	}
+}
+
+// Paged returns the value of ready.Node.Paged.
+func (t *Reminder) Paged(now hotline.Time) []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.paged, func(_ string, at time.Time) bool {
+		return now.Std().Sub(at).Abs() >= pagedFor
+	})
+	return slices.Sorted(maps.Keys(t.paged))
 }

@@ -1,7 +1,7 @@
 package readiness
 
 import (
-	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -9,64 +9,94 @@ import (
 	"example.org/hotline/hotline/ready"
 )
 
-// Promise: findings page at a rate that people tolerate, and none that lasts goes untold.
-func TestPagesAreFew(t *testing.T) {
-	const day = 24 * time.Hour
-	start := time.Unix(1_800_000_000, 0)
-	down := ready.LineDown.Finding("down")
-	ending := ready.KeysEnd.Finding("end")
-	ending.Date = hotline.Time(start.Add(90 * day).UnixMilli())
-	always := func(f ready.Finding) func(time.Duration) []ready.Finding {
-		return func(time.Duration) []ready.Finding { return []ready.Finding{f} }
-	}
-	while := func(on func(time.Duration) bool) func(time.Duration) []ready.Finding {
-		return func(at time.Duration) []ready.Finding {
-			if on(at) {
-				return []ready.Finding{down}
+// spans are periods, each from one minute until another.
+type spans [][2]int
+
+// playFinding shows each node the finding during its spans, for five hours. It returns the minutes
+// in which any node has woken a technician.
+func playFinding(finding ready.Finding, seen ...spans) (minutes []int) {
+	nodes := make([]Reminder, len(seen))
+	sent := map[string]bool{}
+	for at := time.Duration(0); at < 5*time.Hour; at += 5 * time.Second {
+		minute := int(at.Minutes())
+		f := &ready.Facts{Now: hotline.Time(1_800_000_000_000 + at.Milliseconds())}
+		for i := range nodes {
+			f.Nodes = append(f.Nodes, ready.Node{Name: string(rune('a' + i)), Channels: []string{"phone"},
+				Paged: nodes[i].Paged(f.Now)})
+		}
+		for i := range nodes {
+			var current []ready.Finding
+			if slices.ContainsFunc(seen[i], func(s [2]int) bool { return s[0] <= minute && minute < s[1] }) {
+				current = append(current, finding)
 			}
-			return nil
+			f.Self = f.Nodes[i].Name
+			nodes[i].Update(f, current, nil)
+			for _, c := range nodes[i].Calls() {
+				if !sent[c.Key] {
+					sent[c.Key] = true
+					nodes[i].Woke(c.Key)
+					minutes = append(minutes, minute)
+				}
+			}
 		}
 	}
-	for _, test := range []struct {
-		name string
-		span time.Duration
-		at   func(time.Duration) []ready.Finding
-		want int
+	return minutes
+}
+
+// Promise: a party that is broken again after a repair wakes its technician again, once, whichever
+// node sent the earlier page. Each further return must last twice as long.
+func TestReturningFindingPagesAgain(t *testing.T) {
+	twice := spans{{0, 3}, {5, 9}}
+	for name, c := range map[string]struct {
+		code ready.Code
+		seen []spans // by each node
+		want []int
 	}{
-		{"a restart", day, while(func(at time.Duration) bool { return at < time.Minute }), 0},
-		{"broken for a day", day, always(down), 6},
-		{"flapping for an hour", time.Hour, while(func(at time.Duration) bool { return at%(5*time.Minute) < 3*time.Minute }), 3},
-		{"fixed, and broken again an hour later", 2 * time.Hour,
-			while(func(at time.Duration) bool { return at%time.Hour < 5*time.Minute }), 2},
-		{"another fault soon after a page", 7 * time.Minute, func(at time.Duration) []ready.Finding {
-			if at < 3*time.Minute {
-				return []ready.Finding{ready.NoLeader.Finding("none")}
-			}
-			return []ready.Finding{down}
-		}, 2},
-		{"weekly, then daily for the last two weeks", 90 * day, always(ending), 11 + 14},
-		{"a dispute that another party switches on and off for three days", 3 * day, func(at time.Duration) []ready.Finding {
-			if at%time.Hour < 30*time.Minute {
-				return []ready.Finding{ready.LogDisputed.Finding("XB refuses")}
-			}
-			return nil
-		}, 3},
-		{"another line every two minutes", time.Hour, func(at time.Duration) []ready.Finding {
-			f := down
-			f.About = []string{fmt.Sprint(int(at / (2 * time.Minute)))}
-			return []ready.Finding{f}
-		}, 6},
+		"one node":                     {ready.NoLeader, []spans{twice}, []int{1, 6}},
+		"three nodes":                  {ready.NoLeader, []spans{twice, twice, twice}, []int{1, 6}},
+		"the wait doubles":             {ready.NoLeader, []spans{{{0, 3}, {5, 8}, {10, 14}, {15, 18}, {20, 30}}}, []int{1, 6, 12, 24}},
+		"ten minutes reset it":         {ready.NoLeader, []spans{{{0, 3}, {5, 8}, {20, 23}, {25, 28}}}, []int{1, 6, 21, 26}},
+		"the reminder is not put off":  {ready.NoLeader, []spans{{{0, 3}, {5, 300}}}, []int{1, 6, 241}},
+		"the sender misses the return": {ready.NoLeader, []spans{{{0, 3}}, twice}, []int{1, 6}},
+		"the same, after ten minutes":  {ready.NoLeader, []spans{{{0, 2}}, {{0, 2}, {13, 20}}}, []int{1, 14}},
+		"a node sees only the return":  {ready.NoLeader, []spans{{{5, 9}}, {{0, 3}, {5, 6}}}, []int{1, 6}},
+		"a node sees one fault late":   {ready.NoLeader, []spans{{{0, 9}}, {{5, 9}}}, []int{1}},
+		"only degraded":                {ready.NodeSilent, []spans{{{0, 12}, {14, 60}}}, []int{10}},
+		"a peer can cause it":          {clockContradicted, []spans{twice}, []int{1}},
 	} {
-		var s reminderSchedule
-		pages := 0
-		for at := time.Duration(0); at < test.span; at += time.Minute {
-			if due := s.DueFindings(test.at(at), start.Add(at)); due != nil {
-				pages++
-				s.RecordPage(due, start.Add(at))
+		if got := playFinding(c.code.Finding(""), c.seen...); !slices.Equal(got, c.want) {
+			t.Errorf("%s: pages in the minutes %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Promise: the page about a fault ends soon after the repair, so that its incident stops ringing.
+func TestPageEndsAfterTheRepair(t *testing.T) {
+	var x Reminder
+	f := &ready.Facts{Now: 1_800_000_000_000}
+	for _, current := range [][]ready.Finding{{ready.NoLeader.Finding("")}, nil} {
+		for range 14 {
+			f.Now += 5000
+			x.Update(f, current, nil)
+			for _, c := range x.Calls() {
+				x.Woke(c.Key)
 			}
 		}
-		if pages != test.want {
-			t.Errorf("%s: %d pages, want %d", test.name, pages, test.want)
+		if len(x.Calls()) != len(current) {
+			t.Errorf("after 70 seconds with %d findings, %d pages are open", len(current), len(x.Calls()))
+		}
+	}
+}
+
+// Promise: no two nodes have the same turn. One refused address makes a channel fail on them all.
+func TestFailingNodesTakeTurnsToo(t *testing.T) {
+	phone := []string{"phone"}
+	f := &ready.Facts{Nodes: []ready.Node{{Name: "a", Channels: phone, Failing: phone}, {Name: "b"},
+		{Name: "c", Channels: phone, Failing: phone}, {Name: "d", Channels: phone}}}
+	for want, name := range []string{"d", "a", "c"} {
+		f.Self = name
+		if got := nodesAhead(f); got != want {
+			t.Errorf("%s waits for %d nodes, want %d", name, got, want)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package sensors tails the log files of intrusion detection systems and puts possible attacks that
-// originate in the party's territory into the group's triage queue.
+// originate in the party's territory into the group's triage queue. Start with [Tailer].
 //
 // A file's offset is saved only after the group has committed the hits before it. Lines that are
 // read again after a crash yield the same keys, so they create no duplicates.

@@ -16,6 +16,7 @@
 // A [HeadCache] gives every node a copy of the leader's newest cosigned checkpoint, for the status,
 // for proofs to outsiders, and for the public record over HTTP. It never goes back to an older one.
 // It compares the root with this node's files first, so the node can prove each entry under it.
+// [PublicRecord] serves that checkpoint, and the hash tiles under it, to anyone.
 //
 // A party may also use witnesses outside the convention. [Outside] submits checkpoints to them,
 // and [Kept] holds the newest that they have cosigned. It goes only into exports, and into proofs

@@ -1,12 +1,3 @@
-// Package group protects a node from jumps of the system's wall clock. It notices a jump by
-// comparing that clock with the monotonic one, and does not follow it at once.
-//
-// Log time never goes back. A node that believed a clock 30 days ahead for ten seconds would fire
-// every deadline early, and refuse its officers' statements as stale for a month.
-//
-// Other clocks can confirm a jump of ours, but a node never adopts a peer's time, which comes
-// unsigned. A lying peer could otherwise hold our log's time back, and the delayed deadlines would
-// later all fire at once.
 package group
 
 import (
@@ -14,12 +5,19 @@ import (
 	"time"
 )
 
-// maxStep is the largest jump of the wall clock that a SteadyClock follows without confirmation. Services
-// such as NTP step a running clock by less.
+// maxStep is the largest jump of the wall clock that a SteadyClock follows without confirmation.
+// Services such as NTP step a running clock by less.
 const maxStep = 10 * time.Second
 
 // SteadyClock returns the wall time, but ignores a jump that monotonic time contradicts until other
 // clocks confirm it. It is safe for concurrent use.
+//
+// Log time never goes back. A node that believed a clock 30 days ahead for ten seconds would fire
+// every deadline early, and refuse its officers' statements as stale for a month.
+//
+// Other clocks can confirm a jump of ours, but a node never adopts a peer's time, which comes
+// unsigned. A lying peer could otherwise hold our log's time back, and the delayed deadlines would
+// later all fire at once.
 type SteadyClock struct {
 	read func() (wall time.Time, uptime time.Duration)
 

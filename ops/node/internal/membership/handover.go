@@ -47,6 +47,9 @@ type Disk interface {
 }
 
 // HandOver moves the lead away from a node that is stuck, has a slow disk, or that nobody can dial.
+//
+// A leader does not hand over when its pages fail, because a follower then sends them (package
+// pager).
 type HandOver struct {
 	Group Voters
 	Disk  Disk

@@ -96,7 +96,7 @@ func (h *Hold) CheckClock() {
 	}
 }
 
-// NoteHello counts a hello, which the Heads must have seen before. A party has answered with a
+// NoteHello counts a hello, which [Heads] must have seen before. A party has answered with a
 // hello that is sure. So it has if none of its nodes names a head: some programs never do.
 func (h *Hold) NoteHello(from hotline.Party, hello *link.Hello) {
 	h.mu.Lock()
@@ -120,7 +120,7 @@ func (h *Hold) NoteHello(from hotline.Party, hello *link.Hello) {
 }
 
 // Await returns when signatures are no longer held back, after holdLimit at the latest. It fails
-// only if ctx ends first. Ask the Heads afterwards whether the node may sign.
+// only if ctx ends first. Ask [Heads.MaySign] afterwards whether the node may sign.
 func (h *Hold) Await(ctx context.Context) error {
 	h.CheckClock()
 	h.mu.Lock()

@@ -1,17 +1,3 @@
-// Package guard refuses tenders and receipts that were signed with a peer's old log key after the
-// peer had replaced (retired) that key (SPEC §9.7 rule 11).
-//
-// A directory cannot say that a key was stolen, so every rotation is treated as if it was. On a
-// direct connection, the sender must also have the TLS key of one of the peer's nodes. But an
-// envelope comes as a file or through a third party, so anybody with a copy of the old key could
-// have made it.
-//
-// We cannot refuse the old key altogether, because honest statements may still be on their way. But
-// a party logs all entries under one key before the first under the next. So once we hold a tender
-// for entry 500 under the new key, we accept the old key only for earlier entries.
-//
-// The check is made on arrival and never in the ledger, whose rules followers and auditors share
-// with older releases. It keeps no state: our log holds the tenders.
 package guard
 
 import (
@@ -25,8 +11,23 @@ import (
 	"example.org/hotline/ops/node/internal/group"
 )
 
-// RetiredKeys checks the tenders and receipts that come by relay or envelope. It leaves all their other
-// faults to the leader.
+// This file refuses tenders and receipts that were signed with a peer's old log key after the peer
+// had replaced (retired) that key (SPEC §9.7 rule 11).
+//
+// A directory cannot say that a key was stolen, so every rotation is treated as if it was. On a
+// direct connection, the sender must also have the TLS key of one of the peer's nodes. But an
+// envelope comes as a file or through a third party, so anybody with a copy of the old key could
+// have made it.
+//
+// We cannot refuse the old key altogether, because honest statements may still be on their way. But
+// a party logs all entries under one key before the first under the next. So once we hold a tender
+// for entry 500 under the new key, we accept the old key only for earlier entries.
+//
+// The check is made on arrival and never in the ledger, whose rules followers and auditors share
+// with older releases. It keeps no state: our log holds the tenders.
+
+// RetiredKeys checks the tenders and receipts that come by relay or envelope. It leaves all their
+// other faults to the leader.
 type RetiredKeys struct {
 	Party hotline.Party // our party
 	Store *store.Store

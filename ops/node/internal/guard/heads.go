@@ -1,21 +1,3 @@
-// Package guard keeps a node from forking its party's log, that is, from signing two different
-// histories. That could happen after a restore from an old backup.
-//
-// A head is the size and root hash of a log at some moment. Each tender and receipt that we sign
-// gives a peer a signed head of our log. Whenever two parties connect, each shows the newest head
-// that it holds of the other's log, in a message called hello (SPEC §7.5). If our log does not
-// extend that head, this node lacks entries that our party has signed. [Heads.MaySign] then forbids
-// it to sign or write anything, also after a restart (saved.go).
-//
-// A node that has just gone back in time has not heard its peers yet. So a [Hold] delays its
-// signatures for a moment whenever that may have happened.
-//
-// We do the same for our peers, with the heads that the ledger keeps (ledger.Head). A node that is
-// behind its own leader says so in its hello, because it may not have the newest head yet.
-//
-// A head counts only with our party's signature, or any peer could silence us by inventing one. A
-// head signed with a key that our log has since replaced does not stop us either, because a thief
-// of the old key could have made it (retired.go).
 package guard
 
 import (
@@ -38,6 +20,25 @@ import (
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/recovery"
 )
+
+// The files heads*.go keep a node from forking its party's log, that is, from signing two different
+// histories. That could happen after a restore from an old backup.
+//
+// A head is the size and root hash of a log at some moment. Each tender and receipt that we sign
+// gives a peer a signed head of our log. Whenever two parties connect, each shows the newest head
+// that it holds of the other's log, in a message called hello (SPEC §7.5). If our log does not
+// extend that head, this node lacks entries that our party has signed. [Heads.MaySign] then forbids
+// it to sign or write anything, also after a restart (heads_saved.go).
+//
+// A node that has just gone back in time has not heard its peers yet. So a [Hold] delays its
+// signatures for a moment whenever that may have happened.
+//
+// We do the same for our peers, with the heads that the ledger keeps (ledger.Head). A node that is
+// behind its own leader says so in its hello, because it may not have the newest head yet.
+//
+// A head counts only with our party's signature, or any peer could silence us by inventing one. A
+// head signed with a key that our log has since replaced does not stop us either, because a thief
+// of the old key could have made it (heads_own_key.go).
 
 // Heads collects the heads of our log that peers have proven, and decides whether the node may
 // sign. Set the fields from Docs to Count, and then call LoadRecoveryState.

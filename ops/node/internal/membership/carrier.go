@@ -1,12 +1,3 @@
-// Package membership lets the other voting nodes of a group help a leader that runs but cannot do its
-// work, for example because its site has lost the uplink. Raft notices only a dead leader.
-//
-// If the leader cannot reach a peer, another node sends the request for it and brings the answer
-// back. The leader still verifies and commits that answer. Changing the leader would not be enough,
-// because there may be no node that reaches all peers.
-//
-// A leader hands its role to another node if it is stuck, has a slow disk, or cannot be dialled. It
-// does not do so when its pages fail, because a follower then sends them (package pager).
 package membership
 
 import (
@@ -31,6 +22,10 @@ const (
 )
 
 // Carrier has voters carry the leader's questions to peers, and carries those of its own leader.
+//
+// If the leader cannot reach a peer, another node sends the request for it and brings the answer
+// back. The leader still verifies and commits that answer. Changing the leader would not be enough,
+// because there may be no node that reaches all peers.
 type Carrier struct {
 	Group   *group.Group
 	Line    *link.Line

@@ -1,11 +1,3 @@
-// Package witness serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
-// anyone over HTTP (SPEC §7.9). It never serves entries.
-//
-// A recovery begins a new log, whose tiles have the same paths as those of the old one. So each
-// file is also served below the log's origin, as in /hotline/XA/1/tile/0/000, and only those tiles
-// may be cached for ever.
-//
-// The service has its own TCP listener, so strangers take no slot from a peer or an officer.
 package witness
 
 import (
@@ -30,7 +22,14 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// PublicRecord is the HTTP server for checkpoints and hash tiles. Close may be called without Start.
+// PublicRecord serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
+// anyone over HTTP (SPEC §7.9). It never serves entries. Close may be called without Start.
+//
+// A recovery begins a new log, whose tiles have the same paths as those of the old one. So each
+// file is also served below the log's origin, as in /hotline/XA/1/tile/0/000, and only those tiles
+// may be cached for ever.
+//
+// The service has its own TCP listener, so strangers take no slot from a peer or an officer.
 type PublicRecord struct {
 	Store    *store.Store
 	Log      *slog.Logger
