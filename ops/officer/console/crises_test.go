@@ -79,7 +79,7 @@ func (c *crisis) overviews(ceiling hotline.TLP) map[string]overview {
 
 // Promise: in any crisis, each attack, each of its states and each answer appears once on
 // every screen, with the last words and the replies that are owed. A telephone has nothing above
-// its ceiling, and Now has all that the rows of package view have.
+// its ceiling, and Now has all that the rows of package words have.
 func TestRandomCrisesOnEveryScreen(t *testing.T) {
 	quick.Omit(t, "plays floods of up to 40 states")
 	for seed := range *crisisSeeds {

@@ -1,5 +1,5 @@
 // Package console serves an officer's desk to a browser on the same machine: what needs the officer
-// now, cases, forms and the handover. It renders the models of package view; package officer
+// now, cases, forms and the handover. It renders the models of package words; package officer
 // decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
@@ -15,9 +15,8 @@
 //	write    the forms, the reviews before signing, and the signing
 //	web      what all screens share: the request, templates, style sheets, scripts, the layout
 //	mobile   the site for an officer's telephone; mobile.go here gives it what the desk knows
-//	session  our group's cached status under each convention, and the alarms
+//	session  our group's cached status under each convention, the alarms, and unsent text
 //	planner  turns a cover, turns or a pasted table into the next ladders
-//	unsent   what the officer has typed and not sent
 //	auth     who may enter, and when signing needs the passphrase again
 //
 // Each package's comment lists its files. No files of one package use each other in a circle. The
@@ -33,7 +32,7 @@
 //
 //   - [web.WithSession] finds the convention named in the path. [web.Request.Translate] returns a
 //     text from the table "console" in hotline/codebook/text, which must have it in every language.
-//   - A returned error becomes a page with cause and hint (officer.Explain). Answer a POST with
+//   - A returned error becomes a page with cause and hint (fault.Explain). Answer a POST with
 //     [web.Redirect].
 //   - There is one way to sign a statement, which the comment of package write describes.
 //   - After every change in the group, console.js fetches the page again and patches what differs.
@@ -59,9 +58,9 @@
 //     the screen. A case is acknowledged from a review too, and not from its live page, on which a
 //     new message could appear just before the click.
 //   - Addresses are kept whole in one place (web/escape.go), on the finished page.
-//   - Unsent text stays in the console's memory (unsent/typed.go), not in the browser's storage, so
-//     that a suspension removes it. Titles, addresses and the browser's memory of forms hold no
-//     content either (web/kept.go).
+//   - Unsent text stays in the console's memory (session/unsent_typed.go), not in the browser's
+//     storage, so that a suspension removes it. Titles, addresses and the browser's memory of forms
+//     hold no content either (web/kept.go).
 //   - A new alarm sounds at once. Every page lists all that rings, and ring.js compares that
 //     list after each change, so it does not matter which request brought the page.
 //   - Silence is noticed. A window with sound reports at each heartbeat. Without reports, as from a

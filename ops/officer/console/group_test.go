@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/ops/party/config"
 )
 
-// fakeGroup is XA's group: one real node on loopback, with the bed's clock. XB has a log but no running
-// node, so that a test decides what arrives and what is receipted.
+// fakeGroup is XA's group: one real node on loopback, with the bed's clock. XB has a log but no
+// running node, so that a test decides what arrives and what is receipted.
 type fakeGroup struct {
 	b         *bed
 	node      *node.Node

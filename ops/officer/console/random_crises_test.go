@@ -10,7 +10,7 @@ import (
 )
 
 // crisis is several attacks at once among many states, with the notes of its players. They write
-// down what they mean as they act, and so share no rule with package situation.
+// down what they mean as they act, and so share no rule with package board.
 type crisis struct {
 	*caseGame
 	attacks []*notedAttack

@@ -15,13 +15,13 @@
 //
 // Several screens show these parts:
 //
-//	thread.go   a conversation, with its marks of delivery
-//	attack.go   an attack, or all states of a flood, as one row of a list
-//	buttons.go  the buttons of an attack
-//	summary.go  a case as one row of a list, with what each side owes
-//	party.go    a party as one row of a list
-//	notes.go    our officers' notes on a case
-//	group.go    the state of our group; amendment.go has changes to the convention
+//	thread.go     a conversation, with its marks of delivery
+//	situation.go  an attack, a flood or other business, as one entry of a list
+//	buttons.go    the buttons of an attack
+//	summary.go    a case as one row of a list, with what each side owes
+//	party.go      a party as one row of a list
+//	notes.go      our officers' notes on a case
+//	group.go      the state of our group; amendment.go has changes to the convention
 package read
 
 import "example.org/hotline/ops/officer/console/internal/web"

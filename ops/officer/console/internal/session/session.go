@@ -1,5 +1,7 @@
-// Package session follows our group under each convention. It caches what pages show, so that they
-// need not wait for a node, and says what rings. It knows nothing of HTTP or HTML.
+// Package session holds what the console knows between requests. It follows our group under each
+// convention, and caches what pages show, so that they need not wait for a node. It says what
+// rings, and keeps what the officer has typed and not sent. It knows nothing of HTTP or HTML. Start
+// at [Session].
 //
 //	session.go, set.go  a [Session] with its [CachedStatus]; a [Set] has one for each convention
 //	follow.go           runs the loops below, and starts anew when access.go finds that the
@@ -11,6 +13,9 @@
 //	ladders.go          fetches what the rota's pages need
 //	colleagues.go       who can do what this officer cannot
 //	urls.go             the paths of a convention's pages
+//	unsent.go           [UnsentForms] holds begun forms on disk, sealed under a key that only
+//	                    the group can give (unsent_seal.go)
+//	unsent_typed.go     [TypedTexts] holds the words of message boxes and searches in memory
 //	statement_cache.go, recent_hits.go, form_act.go  what one request keeps for the next
 package session
 

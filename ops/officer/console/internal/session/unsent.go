@@ -1,6 +1,3 @@
-// Package session keeps what the officer has typed and not sent. A [UnsentForms] holds begun forms on disk
-// (unsent.go), sealed under a key that only the group can give (seal.go). [TypedTexts] holds the words
-// of message boxes and searches in memory (typed.go).
 package session
 
 import (
@@ -29,8 +26,8 @@ const (
 	AbandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
 )
 
-// UnsentForm is a form that an officer has started. It is saved so that it survives a restart. Saving it
-// replaces any earlier form with the same [UnsentForm.URL].
+// UnsentForm is a form that an officer has started. It is saved so that it survives a restart.
+// Saving it replaces any earlier form with the same [UnsentForm.URL].
 type UnsentForm struct {
 	Instrument string            `json:"instrument"`
 	Kind       string            `json:"kind"`
@@ -47,8 +44,8 @@ type UnsentForm struct {
 	Outdated  bool         `json:"-"` // a further state has answered since this reply was saved
 }
 
-// Change says whether a follow-up form was opened with the button AddForm, with CorrectForm, or neither.
-// The three forms have the same kind and subject, but must be saved separately.
+// Change says whether a follow-up form was opened with the button AddForm, with CorrectForm, or
+// neither. The three forms have the same kind and subject, but must be saved separately.
 type Change string
 
 // The changes. A plain follow-up has the zero value.
@@ -109,7 +106,8 @@ type UnsentForms struct {
 	Hidden func(instrument string) bool
 }
 
-// NewUnsentForms returns the store in an officer's directory. It opens no sealed form before SetKey.
+// NewUnsentForms returns the store in an officer's directory. It opens no sealed form before
+// SetKey.
 func NewUnsentForms(home string) *UnsentForms {
 	return &UnsentForms{Hidden: func(string) bool { return false },
 		formFiles: formFiles{dir: filepath.Join(home, unsentDir), keys: map[string]FormsKey{}, held: map[string]*formFile{}}}

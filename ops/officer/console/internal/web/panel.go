@@ -83,7 +83,7 @@ func NewStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *w
 	return l
 }
 
-// wordsLabels names the rows that can hold the text of [view.TextOf].
+// wordsLabels names the rows that can hold the text of [history.TextOf].
 var wordsLabels = []string{"text", "note", "questions", "subject"}
 
 // protocolLabels names the rows that say who signed a statement and when, and what it refers to.

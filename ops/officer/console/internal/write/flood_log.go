@@ -13,7 +13,7 @@ import (
 	"example.org/hotline/ops/officer/form"
 )
 
-// Package bystate decides all about the log of a flood. The console only holds the log and the
+// Package flood decides all about the log of a flood. The console only holds the log and the
 // officer's answers, in memory, so that none of it reaches the disk.
 
 // floodLifetime is how long a log is held after the officer last changed an answer.

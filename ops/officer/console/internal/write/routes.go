@@ -14,7 +14,7 @@
 //	traffic.go  the buttons of an attack, such as "It goes on" and "We stopped it"
 //	trail.go    the button "Pass it on"; words.go makes the statements of both
 //
-// A form is a list of [officer.Question], which field.go turns into controls. Some answers have a
+// A form is a list of [guide.Question], which field.go turns into controls. Some answers have a
 // file of their own: a pasted log (pasted.go), who attacks whom (ends.go), the outcomes of a reply
 // (reply.go) and picked files (upload.go). The form of a warning to one state is its own review: it
 // signs only the plan that it has shown. The door signs nothing: it stores the first answers of the
