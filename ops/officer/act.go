@@ -36,7 +36,7 @@ import (
 // An act is safe for concurrent use, but read what became of its parts only after Sign.
 type Act struct {
 	Parts []*Part
-	// IsOfFlood is set for an act of package bystate, which looks for news for all states at once.
+	// IsOfFlood is set for an act of package flood, which looks for news for all states at once.
 	IsOfFlood bool
 	// Resends is the lost statement that an act of [Session.PrepareResend] sends again.
 	Resends hotline.ID

@@ -22,7 +22,7 @@ import (
 // old. An older statement is written anew.
 const resendMargin = hotline.Time(2 * 3600_000)
 
-// PrepareResend returns the act of sending again what [Reader.Lost] lists. The lost statement is
+// PrepareResend returns the act of sending again what [query.Log.Lost] lists. The lost statement is
 // its last part. Before a warning come its detection and its assessment, if the nodes lack those.
 //
 // If a ledger still takes the statement, it goes unchanged. It keeps its id, so no log takes it
@@ -63,8 +63,8 @@ func (s *Session) PrepareResend(ctx context.Context, id, releaser string) (*Act,
 	return a, nil
 }
 
-// DismissLost gives up something that [Reader.Lost] lists, and returns its id. That ends the alarm
-// at this desk, and removes its copy.
+// DismissLost gives up something that [query.Log.Lost] lists, and returns its id. That ends the
+// alarm at this desk, and removes its copy.
 func (s *Signer) DismissLost(id string) (dismissed hotline.ID, _ error) {
 	record, err := s.FindLost(id)
 	if err != nil {

@@ -1,6 +1,3 @@
-// Package officer decides what a new party still has to send to the others: its telephone numbers,
-// its networks, and a TEST on each line. Setup and any desk may send these, so only the party's log
-// can say what was sent.
 package officer
 
 import (
@@ -18,14 +15,17 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
+// A new party has to send the others its telephone numbers, its networks, and a TEST on each line.
+// Setup and any desk may send these, so only the party's log can say what was sent.
+
 // LineTimeout is the timeout for connecting to one party and getting its receipt.
 const LineTimeout = 10 * time.Second
 
 // maxSearched limits the statements of one kind that SentOfKind looks at.
 const maxSearched = 10_000
 
-// SentOfKind returns our party's statements of a kind, newest first. all is false if there may be older
-// ones.
+// SentOfKind returns our party's statements of a kind, newest first. all is false if there may be
+// older ones.
 func SentOfKind(ctx context.Context, s *Session, kind hotline.Kind) (ours []desk.InboxItem, all bool, err error) {
 	v, err := s.Connection().List(ctx, &query.Filter{Kinds: []hotline.Kind{kind}}, maxSearched, 0)
 	if err != nil {
@@ -85,8 +85,8 @@ func (l OwnLists) Send(ctx context.Context, s *Session) (err error) {
 	return err
 }
 
-// AwaitedParties returns the other members whose signed directory has not arrived. Lists wait for them,
-// because nothing can be sealed to such a member.
+// AwaitedParties returns the other members whose signed directory has not arrived. Lists wait for
+// them, because nothing can be sealed to such a member.
 func AwaitedParties(docs *ceremony.Documents, self hotline.Party) []hotline.Member {
 	return slices.DeleteFunc(slices.Clone(docs.Convention().Parties), func(m hotline.Member) bool {
 		return m.Party == self || docs.Directory(m.Party) != nil
@@ -108,8 +108,8 @@ func TestLine(ctx context.Context, s *Session, to hotline.Party) (*Trial, error)
 	return s.Signer().TryLine(ctx, to)
 }
 
-// UntestedLines returns those of the LinesToTest on which none of our officers has sent a text, be it a TEST
-// or not.
+// UntestedLines returns those of the LinesToTest on which none of our officers has sent a text, be
+// it a TEST or not.
 func UntestedLines(ctx context.Context, s *Session) ([]hotline.Party, error) {
 	sent, all, err := SentOfKind(ctx, s, hotline.KindText)
 	if err != nil || !all {

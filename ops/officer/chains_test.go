@@ -100,8 +100,8 @@ func TestForwardedTargetStaysTheVictims(t *testing.T) {
 	}
 }
 
-// valueChain is one game. Each value occurs once in it, so that the test knows its owner without the
-// code that it judges.
+// valueChain is one game. Each value occurs once in it, so that the test knows its owner without
+// the code that it judges.
 type valueChain struct {
 	*parties
 	dice    *rand.Rand

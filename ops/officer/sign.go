@@ -33,9 +33,9 @@ func (s *Session) Signer() *Signer {
 	return &Signer{Log: s.Log(), key: s.Key, courier: s.Courier(), session: s}
 }
 
-// signParts signs a statement and its further parts, unless its check has found something to which the
-// officer has not consented. It records a batch on disk, so that preparing the same message again
-// resumes it.
+// signParts signs a statement and its further parts, unless its check has found something to which
+// the officer has not consented. It records a batch on disk, so that preparing the same message
+// again resumes it.
 func (s *Signer) signParts(u *Unsigned, given review.Consent) (signed [][]byte, err error) {
 	if err := review.Admit(u.check, given); err != nil {
 		return nil, err

@@ -1,5 +1,3 @@
-// Package officer is the last step of a statement. [Sealer] encrypts a checked message to its readers,
-// and [Signer], which alone has the key, signs it and gives it to our group.
 package officer
 
 import (

@@ -1,5 +1,3 @@
-// Package officer keeps suspended officers out of the choices that a desk offers. The directory
-// still lists them, and only the group's findings say that they can no longer sign.
 package officer
 
 import (
@@ -14,6 +12,9 @@ import (
 )
 
 // Suspended holds the names of the officers whom an authority has suspended.
+//
+// It keeps them out of the choices that a desk offers. The directory still lists them, and only the
+// group's findings say that they can no longer sign.
 type Suspended []string
 
 // SuspendedIn returns the officers whom a group's findings call suspended.

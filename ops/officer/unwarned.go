@@ -1,6 +1,3 @@
-// Package officer says what follows if nobody warns the parties that a signed assessment names. An
-// officer who withdraws a warning's draft must learn that the group may still send the assessment,
-// as an automatic alert.
 package officer
 
 import (
@@ -13,6 +10,9 @@ import (
 )
 
 // UnwarnedNotice says what happens at the deadline of one assessment.
+//
+// It applies if nobody warns the parties that the assessment names. An officer who withdraws a
+// warning's draft must learn that the group may still send the assessment, as an automatic alert.
 type UnwarnedNotice struct {
 	Text string
 	// Leaves is what the group then sends by itself. It is empty if nothing is sent, or if this
@@ -20,8 +20,8 @@ type UnwarnedNotice struct {
 	Leaves []words.Row
 }
 
-// UnwarnedNotices returns a notice for each assessment in c whose parties have neither a warning nor a
-// draft.
+// UnwarnedNotices returns a notice for each assessment in c whose parties have neither a warning
+// nor a draft.
 func UnwarnedNotices(ctx context.Context, r *cases.Reader, f *words.Formatter, c *words.Case) (list []UnwarnedNotice) {
 	var told []hotline.ID
 	for _, duty := range c.Unwarned {

@@ -1,6 +1,6 @@
 // Package archive serves desk requests from files on the officers' machine, for a party that has no
 // nodes (SPEC §5.5). It answers as a node would, so the commands and the console need no second way
-// to read and send statements.
+// to read and send statements. Start at [Open].
 package archive
 
 import (

@@ -1,19 +1,3 @@
-// Package board groups what is open at a desk into situations. A situation is one attack, or
-// one flood with all its cases, and whatever was asked in those cases. A vote, a notice or a call
-// for consultations outside them is a situation too, and so is any other statement for which we
-// wait on several states.
-//
-// The model is data: codes, times and labels. It decides nothing. Whose turn it is comes from
-// package casefile, and what is open and whether all is calm from package worklist. [Writer] puts a
-// situation into the reader's words, and every screen only lays those out.
-//
-// Each open item appears once. A wait or a task in a case of a situation is shown inside it.
-// What rings, and what a person must not overlook in a table, keeps an entry of its own: see
-// keepsItsEntry.
-//
-// The package does no I/O.
-//
-// Other programs use [example.org/hotline/ops/client].
 package board
 
 import (

@@ -1,5 +1,3 @@
-// Package cases builds the models of what waits for an officer: the agenda, the overview and the
-// inbox.
 package cases
 
 import (

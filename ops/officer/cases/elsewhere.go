@@ -1,9 +1,3 @@
-// Package cases finds the other open attacks that list an address, so that nobody is advised to
-// unblock it while there is one. It also finds the ended ones, so that an attack which comes back
-// keeps its case.
-//
-// That is for the screen, and for our own handover under the labels of both cases. A report, a feed
-// or another statement would take it to readers who may not know of the other case.
 package cases
 
 import (
@@ -22,6 +16,13 @@ import (
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
+
+// This file finds the other open attacks that list an address, so that nobody is advised to unblock
+// it while there is one. It also finds the ended ones, so that an attack which comes back keeps its
+// case.
+//
+// That is for the screen, and for our own handover under the labels of both cases. A report, a feed
+// or another statement would take it to readers who may not know of the other case.
 
 // Elsewhere holds the other attacks that list a value of a case. The zero value has none.
 type Elsewhere struct {
@@ -45,8 +46,8 @@ func AttacksListing(open []words.Attack, values []string) []OtherAttack {
 	return listing(open, values, true)
 }
 
-// EndedAttacks finds the attacks that have ended in the last week. Its zero value is ready for use, and
-// keeps the cases that it has read.
+// EndedAttacks finds the attacks that have ended in the last week. Its zero value is ready for use,
+// and keeps the cases that it has read.
 type EndedAttacks struct{ recent Recent }
 
 // AttacksListing returns those of the ended attacks that list some of the values. open holds the
@@ -104,13 +105,15 @@ func sharedBy(blocks []block, l indicators.Listing) (shared []string) {
 	return shared
 }
 
-// ElsewhereOf compares the listings of a case with [OtherAttacks]. unread counts the attacks that open lacks.
+// ElsewhereOf compares the listings of a case with [OtherAttacks]. unread counts the attacks that
+// open lacks.
 func ElsewhereOf(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []words.Attack, unread int) Elsewhere {
 	return Elsewhere{AttacksListing(OtherAttacks(in, status, open), seq.Map(list, blamedBy)), unread > 0}
 }
 
-// OtherAttacks returns the open attacks that bear on the blocks of a case: the others of its status, and
-// all real ones. An exercise may use a real address, and its retraction must not unblock that.
+// OtherAttacks returns the open attacks that bear on the blocks of a case: the others of its
+// status, and all real ones. An exercise may use a real address, and its retraction must not
+// unblock that.
 func OtherAttacks(in hotline.CaseID, status hotline.Status, open []words.Attack) []words.Attack {
 	return slices.DeleteFunc(slices.Clone(open), func(a words.Attack) bool {
 		return a.ID == in || a.Status != status && a.Status != hotline.Actual
@@ -151,9 +154,9 @@ func standingIn(list []indicators.Listing) []block {
 	return blocksOf(seq.Map(slices.DeleteFunc(slices.Clone(list), isRetracted), blamedBy)...)
 }
 
-// retractedElsewhere takes the chosen listings that their owner has retracted. It returns those of their
-// values that nothing in the list still blames. concerned holds the listings that [Elsewhere.Advice]
-// needs to advise on them, and on nothing else.
+// retractedElsewhere takes the chosen listings that their owner has retracted. It returns those of
+// their values that nothing in the list still blames. concerned holds the listings that
+// [Elsewhere.Advice] needs to advise on them, and on nothing else.
 func retractedElsewhere(list []indicators.Listing, isChosen func(indicators.Listing) bool) (values []string, concerned []indicators.Listing) {
 	isTakenBack := func(l indicators.Listing) bool { return (isRetracted(l) || l.RetractedBy != "") && isChosen(l) }
 	takenBack := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return !isTakenBack(l) })
@@ -264,8 +267,9 @@ func quote(values []string) string {
 	return prose.OneLine(strings.Join(seq.Abridge(seq.Unique(values), maxQuoted), ", "))
 }
 
-// ListingsWithLists adds to the listings of a case the sources that corrections have taken off the lists of
-// a flood. Those lists are files, so the listings lack them. The added ones have no Report.
+// ListingsWithLists adds to the listings of a case the sources that corrections have taken off the
+// lists of a flood. Those lists are files, so the listings lack them. The added ones have no
+// Report.
 func ListingsWithLists(f *casefile.File, listings []indicators.Listing) []indicators.Listing {
 	all, listed := slices.Clone(listings), seq.Map(listings, blamedBy)
 	for _, c := range f.Corrections() {

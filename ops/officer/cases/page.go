@@ -1,5 +1,3 @@
-// Package cases builds the models of cases: their index, their pages, their exports and the printed
-// reports.
 package cases
 
 import (

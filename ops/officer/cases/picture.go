@@ -1,6 +1,3 @@
-// Package cases builds the weekly situation picture. It is counted on the officer's machine, from
-// triage and our log: nothing leaves before an officer has read the counts, and no node needs a
-// counter that outlives a hit.
 package cases
 
 import (
@@ -17,6 +14,10 @@ import (
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
+
+// The weekly situation picture is counted on the officer's machine, from triage and our log:
+// nothing leaves before an officer has read the counts, and no node needs a counter that outlives a
+// hit.
 
 // WeekOf returns the start of the week that contains day, or of the last full week if day is "".
 func WeekOf(day string, now hotline.Time) (hotline.Time, error) {

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// readLastSaid returns the entries for [words.ReportCase.Last]. It fetches those that are not on the
-// case's page, so that no number of later messages pushes an answer out of a report.
+// readLastSaid returns the entries for [words.ReportCase.Last]. It fetches those that are not on
+// the case's page, so that no number of later messages pushes an answer out of a report.
 func (s *Reader) readLastSaid(ctx context.Context, r *words.Report, c *words.Case) (list []*words.Entry, err error) {
 	for _, x := range lastSaid(c.File, s.Party()) {
 		if n := slices.IndexFunc(c.Entries, func(e *words.Entry) bool { return e.ID == x.ID }); n >= 0 {

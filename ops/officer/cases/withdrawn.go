@@ -1,8 +1,3 @@
-// Package cases tells the next shift what other states have lately taken back or reported as
-// ended, and what to unblock.
-//
-// No list of what is open has that. An officer may have acknowledged it at night on a telephone,
-// and the firewall still holds the addresses.
 package cases
 
 import (
@@ -31,6 +26,9 @@ const (
 )
 
 // Withdrawn is what has ended or was taken back, in the reader's words.
+//
+// It tells the next shift what to unblock. No list of what is open has that. An officer may have
+// acknowledged it at night on a telephone, and the firewall still holds the addresses.
 type Withdrawn struct {
 	Cases      []WithdrawnCase // the one that has changed last first
 	Incomplete bool            // some cases were not read

@@ -1,6 +1,14 @@
-// Package compose decides what a new statement says. [Composer.Compose] takes a parsed form and the
-// material that was fetched for it, and returns a [Message]. It is pure: it has no connection, and
-// is given the time and its randomness.
+// Package compose decides what a new statement says. Start at [Composer.Compose], which takes a
+// parsed form and the material that was fetched for it, and returns a [Message]. The package is
+// pure: it has no connection, and is given the time and its randomness.
+//
+//	compose.go      the header and the body; inquiry.go, question.go and admission.go add to them
+//	rows.go         the observed traffic; audience.go says which rows go to which reader
+//	redact.go       hides targets in texts; withhold.go takes out restricted values
+//	correction*.go  what a follow-up inherits, what a correction retracts, and its words
+//	lists.go        the list that follows a flood's sample, with relisting.go
+//	remarks.go      what the author must know about the result
+//	draft.go        the drafts that wait for a second officer
 package compose
 
 import (

@@ -1,5 +1,3 @@
-// Package compose knows which waiting drafts form one act, and in which order they may leave. It is
-// pure.
 package compose
 
 import (
@@ -14,6 +12,8 @@ import (
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
+
+// This file knows which waiting drafts form one act, and in which order they may leave.
 
 // The ledger takes any report, and two desks may release at one instant. So the desks agree on an
 // order from what the group holds: a correction leaves before any draft that lists what it takes
@@ -232,8 +232,9 @@ func WrittenAt(d *history.Draft) hotline.Time {
 	return min(issued, cmp.Or(d.Since, issued)) // the author's clock may be ahead
 }
 
-// LoggedRowsOfDraft returns the rows of a draft that its author's desk has taken for lines of a log. A
-// draft does not say that. But a typed row with another state's secret would have made it strict.
+// LoggedRowsOfDraft returns the rows of a draft that its author's desk has taken for lines of a
+// log. A draft does not say that. But a typed row with another state's secret would have made it
+// strict.
 func LoggedRowsOfDraft(d *history.Draft) []hotline.TrafficRow {
 	if d.Statement.Header.TLP.MayPassOn() || history.IsRound(d.Body) {
 		return history.TrafficOf(d.Body).Rows

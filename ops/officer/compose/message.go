@@ -97,8 +97,6 @@ func NeedsCheck(m *Message) bool {
 // LoggedRows returns the rows of a message that the officer has entered from a log.
 func LoggedRows(m *Message) []hotline.TrafficRow { return m.logged }
 
-// Message is a released type, so what the later steps need of it are functions, and no methods.
-
 // KnownOf returns what has been fetched about a message. It returns nil for one that was made by
 // hand, or whose case or hit has changed since.
 func KnownOf(m *Message) *history.Known {
@@ -318,4 +316,15 @@ func (s *Composer) LeaveCaseOfOthers(m *Message) {
 			m.Case, m.Re = nil, nil
 		}
 	}
+}
+
+// Again returns the message of a statement that was signed before, with its times of detection and
+// assessment. If it is sealed anew, it names the statement supersedes, unless that is nil. The
+// caller sets its second author.
+func Again(h *hotline.Header, body hotline.Body, supersedes *hotline.ID) *Message {
+	return &Message{Kind: h.Kind, Status: h.Status, Precedence: h.Precedence, TLP: h.TLP, To: h.To, Notify: h.Notify,
+		Case: h.Case, Re: h.Re, Detected: h.Detected, Assessed: h.Assessed, Verdict: h.Verdict, Answers: h.Answers,
+		Always: h.Always, Reason: h.Reason, Disposition: h.Disposition, Seats: h.Seats, Cause: h.Cause, Body: body,
+		Requests: h.Requests, Outcomes: h.Outcomes, Confirms: h.Confirms, Duty: h.Duty, digest: h.Digest,
+		supersedes: supersedes}
 }

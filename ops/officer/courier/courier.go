@@ -1,4 +1,6 @@
 // Package courier moves envelopes and sealed files between an officer's machine and our group.
+// Start at [Courier]: courier.go has the envelopes, file.go the files, and outbox.go what is still
+// to be carried.
 package courier
 
 import (

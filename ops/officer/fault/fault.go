@@ -1,5 +1,6 @@
-// Package fault gives every error of the officer's side a code for programs and a hint for
-// people, in the officer's language.
+// Package fault gives every error of the officer's side a code for programs and a hint for people,
+// in the officer's language. Start at [Explain], which turns any error into a [Failure]. [Refuse],
+// [Say] and [Wrong] make errors.
 package fault
 
 import (

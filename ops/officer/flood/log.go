@@ -27,7 +27,7 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// The names of the choices, as [officer.Failure.Field] gives them.
+// The names of the choices, as [fault.Failure.Field] gives them.
 const (
 	FieldFrom    = "from"
 	FieldUntil   = "until"

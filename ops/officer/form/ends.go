@@ -1,13 +1,3 @@
-// Package form decides which end of observed traffic is the attacker's. A log names the end that
-// opened a connection as its source. In a statement, the source is the end complained of: exports
-// block it, and abuse reports accuse it. The two differ when an infected computer calls its control
-// server, or a victim fetches malware.
-//
-// [EndsSaid] holds what an officer has said about the ends, and turns rows and hits accordingly.
-// Nothing else turns a row. [EndsSaid.Doubt] finds the rows about which to ask. The package is pure.
-//
-// There is no doubt if the incident type is infected-system, because the officer then complains of
-// the caller. If a sinkhole or port 53 was called, the question says that it may be harmless.
 package form
 
 import (
@@ -21,8 +11,19 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// EndsSaid holds the answers that bear on the ends. It names addresses and not rows, so that one answer
-// settles a server with all its victims, and says nothing about rows that are pasted later.
+// This file decides which end of observed traffic is the attacker's. A log names the end that
+// opened a connection as its source. In a statement, the source is the end complained of: exports
+// block it, and abuse reports accuse it. The two differ when an infected computer calls its control
+// server, or a victim fetches malware.
+//
+// [EndsSaid] holds what an officer has said about the ends, and turns rows and hits accordingly.
+// Nothing else turns a row. [EndsSaid.Doubt] finds the rows about which to ask. Both are pure.
+//
+// There is no doubt if the incident type is infected-system, because the officer then complains of
+// the caller. If a sinkhole or port 53 was called, the question says that it may be harmless.
+
+// EndsSaid holds the answers that bear on the ends. It names addresses and not rows, so that one
+// answer settles a server with all its victims, and says nothing about rows that are pasted later.
 type EndsSaid struct {
 	Attackers, Victims []string
 	// Bystanders are ends such as a sinkhole, a resolver or a proxy. A row keeps only the computer

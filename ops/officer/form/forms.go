@@ -1,8 +1,12 @@
-// Package form holds the table of forms, and is the edge at which an officer's text becomes values:
-// [Parse] turns the [Answers] of a command, a page or a program into an [Input].
+// Package form holds the table of forms, and is the edge at which an officer's text becomes values.
+// Start at [Forms], and at [Parse], which turns the [Answers] of a command, a page or a program
+// into an [Input].
 //
-// Answers and Form are released types, so what other packages need of them are functions, and no
-// methods.
+//	forms.go         the table, and the fields of each form
+//	answers.go       reads single answers and fills a body; requests.go reads requests and outcomes
+//	input.go         reads a whole form
+//	observations.go  reads pasted traffic; settle.go asks about what is uncertain in it
+//	ends*.go         which end of that traffic is the attacker's
 package form
 
 import (

@@ -1,4 +1,3 @@
-// Package form asks an officer about what is uncertain in a pasted text, one question at a time.
 package form
 
 import (
@@ -18,7 +17,7 @@ import (
 	"example.org/hotline/ops/officer/seq"
 )
 
-// PasteDialogue is a conversation with one officer.
+// PasteDialogue asks one officer about what is uncertain in a pasted text, one question at a time.
 type PasteDialogue struct {
 	Book    *codebook.Book
 	Context reading.Context

@@ -1,6 +1,6 @@
 // Package glean finds the addresses, host names and hashes in a text or a file. The check before
 // signing reads with it both what we have and what we are about to send, so that a value is the
-// same on both sides however it was written.
+// same on both sides however it was written. Start at [Addresses], [Words] and [File].
 //
 // It finds a value that is defanged, escaped or encoded, or that touches something which cannot be
 // a part of it: host.example.pcap, sha256_HASH. It does not cut a longer name or hash into a

@@ -1,5 +1,6 @@
 // Package guide says what an officer is still to be asked: the questions of a form with their
-// choices and defaults, and those of a warning, which is three forms. It is pure.
+// choices and defaults, and those of a warning, which is three forms. It is pure. Start at
+// [Asker.Guide] for a form, and at [Planner.Next] for a warning.
 package guide
 
 import (

@@ -1,5 +1,3 @@
-// Package history says, from our admissions in a case, what is still to be forwarded to an
-// adviser, and how.
 package history
 
 import (
@@ -10,7 +8,8 @@ import (
 	"example.org/hotline/ops/officer/prose"
 )
 
-// UnfinishedAdmissions returns our newest admission of each adviser, if it says that not all statements fit.
+// UnfinishedAdmissions returns our newest admission of each adviser, if it says that not all
+// statements fit.
 func UnfinishedAdmissions(f *casefile.File, self hotline.Party) (list []*casefile.Statement) {
 	seen := map[hotline.Party]bool{}
 	for _, x := range slices.Backward(f.Statements) {
@@ -26,9 +25,9 @@ func UnfinishedAdmissions(f *casefile.File, self hotline.Party) (list []*casefil
 	return list
 }
 
-// WithheldFromAdviser returns the answers to "withhold" with which the rest of a case follows our admissions
-// of an adviser. No admission records what its author chose, so this errs towards withholding: the
-// text goes only if the newest admission that withheld anything has shown some.
+// WithheldFromAdviser returns the answers to "withhold" with which the rest of a case follows our
+// admissions of an adviser. No admission records what its author chose, so this errs towards
+// withholding: the text goes only if the newest admission that withheld anything has shown some.
 func WithheldFromAdviser(f *casefile.File, self, adviser hotline.Party) []string {
 	observations := []string{hotline.PartObservations.String()}
 	for _, x := range slices.Backward(f.Statements) {

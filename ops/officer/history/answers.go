@@ -1,6 +1,3 @@
-// Package history finds what each state has last answered in a case. It decides nothing: whose turn
-// it is follows from [casefile.Attack.LastWords], which skips an answer that passes no turn. Such
-// an answer must still be shown, or its author would look silent.
 package history
 
 import (
@@ -12,8 +9,12 @@ import (
 	"example.org/hotline/hotline/schema"
 )
 
-// LastAnswer is what one state has last said to another. Retracted statements do not count, and neither
-// do those that stay in their author's log, such as an assessment.
+// This file finds what each state has last answered in a case. It decides nothing: whose turn it is
+// follows from [casefile.Attack.LastWords], which skips an answer that passes no turn. Such an
+// answer must still be shown, or its author would look silent.
+
+// LastAnswer is what one state has last said to another. Retracted statements do not count, and
+// neither do those that stay in their author's log, such as an assessment.
 type LastAnswer struct {
 	From, To hotline.Party
 	// Answer is the newest reply, response to a request for assistance, or finding of an adviser.
@@ -25,8 +26,8 @@ type LastAnswer struct {
 	Message *casefile.Statement
 }
 
-// LastAnswers returns what each other state has last said to self in a case, and what self has last said to
-// each of them, sorted by author and addressee.
+// LastAnswers returns what each other state has last said to self in a case, and what self has last
+// said to each of them, sorted by author and addressee.
 func LastAnswers(f *casefile.File, self hotline.Party) []LastAnswer {
 	var list []LastAnswer
 	at := map[[2]hotline.Party]int{}

@@ -1,5 +1,3 @@
-// Package history recognises the statements about a flood. A statement has room for only a sample
-// of the sources, so the list of all follows as evidence with a file.
 package history
 
 import (
@@ -13,10 +11,14 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
+// This file recognises the statements about a flood. A statement has room for only a sample of the
+// sources, so the list of all follows as evidence with a file.
+
 // ListFileName is the name of the file of every list. It is signed, so it never changes.
 const ListFileName = "hotline-sources.csv"
 
-// IsSourceList reports whether a statement is a list. Its Re names the statement that has the sample.
+// IsSourceList reports whether a statement is a list. Its Re names the statement that has the
+// sample.
 func IsSourceList(h *hotline.Header, body hotline.Body) bool {
 	e, ok := body.(*hotline.Evidence)
 	return ok && h.Re != nil && e.File != nil && e.File.Name == ListFileName && e.File.Sealed != nil
@@ -48,8 +50,8 @@ func IsOfFlood(h *hotline.Header, body hotline.Body) bool {
 	return IsSourceList(h, body) || IsRound(body)
 }
 
-// FloodSize says how many sources a round reports, with those that are only in its list. It returns ""
-// unless body is a round that has only a sample.
+// FloodSize says how many sources a round reports, with those that are only in its list. It returns
+// "" unless body is a round that has only a sample.
 func FloodSize(b *codebook.Book, body hotline.Body) string {
 	t := hotline.TrafficOf(body)
 	if t.Omitted == 0 || len(t.Rows) == 0 || !IsRound(body) {
@@ -61,7 +63,8 @@ func FloodSize(b *codebook.Book, body hotline.Body) string {
 // maxTargets is how many targets a summary names.
 const maxTargets = 3
 
-// FloodSummary is FloodSize with the attacked addresses, for a screen that folds the sample's rows away.
+// FloodSummary is FloodSize with the attacked addresses, for a screen that folds the sample's rows
+// away.
 func FloodSummary(b *codebook.Book, body hotline.Body) string {
 	size := FloodSize(b, body)
 	var targets []string
@@ -88,8 +91,8 @@ func SourceCountText(b *codebook.Book, t hotline.Traffic) string {
 	return b.Say("sample-sources", "count", strconv.FormatUint(count, 10))
 }
 
-// SourceCount returns the number that SourceCountText gives. With several targets, that counts pairs of source and
-// target.
+// SourceCount returns the number that SourceCountText gives. With several targets, that counts
+// pairs of source and target.
 func SourceCount(t hotline.Traffic) (count uint64, arePairs bool) {
 	isOtherTarget := func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }
 	return uint64(len(t.Rows)) + t.Omitted, slices.ContainsFunc(t.Rows, isOtherTarget)
@@ -197,7 +200,8 @@ func LaterRound(f *casefile.File) *casefile.Statement {
 	return RoundAfter(f, f.Statements[first])
 }
 
-// WithoutEarlierRounds returns the statements without the rounds and samples that a newer round outdates.
+// WithoutEarlierRounds returns the statements without the rounds and samples that a newer round
+// outdates.
 func WithoutEarlierRounds(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
 	newest := NewestRound(f, all)
 	return slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool {
@@ -206,8 +210,8 @@ func WithoutEarlierRounds(f *casefile.File, all []*casefile.Statement) []*casefi
 	})
 }
 
-// FoldedInto returns the statement into which screens fold x, or nil. A list belongs to its sample, and
-// its retraction to the act that took the sample back. A list that was retracted alone stays in
+// FoldedInto returns the statement into which screens fold x, or nil. A list belongs to its sample,
+// and its retraction to the act that took the sample back. A list that was retracted alone stays in
 // sight.
 func FoldedInto(f *casefile.File, x *casefile.Statement) *casefile.Statement {
 	list := x
@@ -231,8 +235,8 @@ func FoldedInto(f *casefile.File, x *casefile.Statement) *casefile.Statement {
 	return retraction
 }
 
-// AddedSources is [casefile.File.Added], but returns nil if x or an earlier statement between its parties
-// has only a sample. What that leaves out may have been told before, or may be new too.
+// AddedSources is [casefile.File.Added], but returns nil if x or an earlier statement between its
+// parties has only a sample. What that leaves out may have been told before, or may be new too.
 func AddedSources(f *casefile.File, x *casefile.Statement) []string {
 	isAddressee := func(p hotline.Party) bool { return slices.Contains(x.To, p) }
 	for _, y := range f.Statements {
@@ -242,4 +246,15 @@ func AddedSources(f *casefile.File, x *casefile.Statement) []string {
 		}
 	}
 	return f.Added(x)
+}
+
+// HasReplyDeadline reports whether the ledgers still await a reply to the newest request to stop.
+// If not, a later round needs a new request. This differs from [casefile.Attack.OwesReply] after a
+// last reply is retracted: the deadline stays ended, unless an interim reply starts another.
+func HasReplyDeadline(a *casefile.Attack) bool {
+	if !a.OwesReply() {
+		return false
+	}
+	replies := a.Stop.Answers
+	return len(replies) == 0 || !replies[len(replies)-1].Disposition.Concludes()
 }

@@ -1,5 +1,3 @@
-// Package history holds the rules on TLP labels, addressees and references that composing and
-// display must agree on.
 package history
 
 import (
@@ -8,6 +6,8 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// Composing and display must agree on these rules about TLP labels, addressees and references.
 
 // TLPWords lists the labels, the strictest first.
 var TLPWords = []string{"RED", "AMBER+STRICT", "AMBER", "GREEN", "CLEAR"}

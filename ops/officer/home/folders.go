@@ -1,8 +1,10 @@
-// Package home finds the folders of an officer whose party is in several conventions.
 package home
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 
 	"github.com/pelletier/go-toml/v2"
@@ -48,8 +50,8 @@ func read(dir string) (Folder, error) {
 	return Folder{dir, settings.Instrument, hotline.Party(strict.Party(settings.Party)), id}, err
 }
 
-// FoldersIn returns the homes in an absolute path, by the names that the console gives them. Settings that
-// cannot be read are skipped: the command that uses them reports why.
+// FoldersIn returns the homes in an absolute path, by the names that the console gives them.
+// Settings that cannot be read are skipped: the command that uses them reports why.
 func FoldersIn(root string) (list []Folder) {
 	dirs, _ := Homes(root)
 	for _, dir := range dirs {
@@ -65,8 +67,8 @@ func FoldersIn(root string) (list []Folder) {
 	return list
 }
 
-// FoldersAround returns the home in dir, and one for each of the officer's other conventions. Those lie in
-// dir, beside it, or in its parent. own is nil if dir itself has no settings.
+// FoldersAround returns the home in dir, and one for each of the officer's other conventions. Those
+// lie in dir, beside it, or in its parent. own is nil if dir itself has no settings.
 func FoldersAround(dir string) (own *Folder, others []Folder) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -104,4 +106,22 @@ func OthersOfParty(dir string) (list []Folder) {
 		}
 	}
 	return list
+}
+
+// Homes returns rootDir and each directory in it, as far as they have an officer's settings.
+func Homes(rootDir string) (list []string, _ error) {
+	entries, err := os.ReadDir(rootDir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, e := range entries {
+		dir := rootDir
+		if e.Name() != SettingsFile {
+			dir = filepath.Join(rootDir, e.Name())
+		}
+		if _, err := os.Stat(filepath.Join(dir, SettingsFile)); err == nil {
+			list = append(list, dir)
+		}
+	}
+	return list, nil
 }

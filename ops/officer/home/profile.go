@@ -1,6 +1,11 @@
-// Package home knows who the officer is, and what the settings and the documents allow.
+// Package home knows an officer's home directory: who the officer is, and what the settings and the
+// documents there allow. Start at [Profile].
 //
-// Profile is a released type, so what other packages need of it are functions, and no methods.
+//	folders.go      finds the homes of an officer whose party is in several conventions
+//	settings.go     reads the [Settings] of one
+//	profile.go      the officer's identity and rights; members.go adds what a type of member may send
+//	signers.go      finds the owners of keys in the signed directories, and verifies statements
+//	sealing_key.go  seals the work that the home holds
 package home
 
 import (

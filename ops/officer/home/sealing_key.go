@@ -1,7 +1,3 @@
-// Package home seals the work in an officer's home directory: unsent forms, the lists of a
-// flood, and statements that wait for a receipt. These repeat what a case holds, so they are sealed
-// as the search cache is. Our group derives the secret from its sealing keys and the officer's key,
-// and this machine never stores it.
 package home
 
 import (
@@ -16,7 +12,13 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// KeyPurpose keeps the keys of different kinds of files apart. Stored files depend on these strings.
+// The work in an officer's home directory is sealed: unsent forms, the lists of a flood, and
+// statements that wait for a receipt. These repeat what a case holds, so they are sealed as the
+// search cache is. Our group derives the secret from its sealing keys and the officer's key, and
+// this machine never stores it.
+
+// KeyPurpose keeps the keys of different kinds of files apart. Stored files depend on these
+// strings.
 type KeyPurpose string
 
 // The purposes.

@@ -1,5 +1,3 @@
-// Package home finds the owners of keys in the signed directories, and verifies statements
-// against them.
 package home
 
 import (
@@ -34,8 +32,8 @@ func KeyFinder(docs *ceremony.Documents, from hotline.Party) func(keys.ID) (keys
 	}
 }
 
-// verifyStatement checks the signatures of a statement, and of the assessment that an automatic alert
-// carries, with the keys of the documents.
+// verifyStatement checks the signatures of a statement, and of the assessment that an automatic
+// alert carries, with the keys of the documents.
 func verifyStatement(docs *ceremony.Documents, st *hotline.Statement) error {
 	err := st.Verify(KeyFinder(docs, st.Header.From))
 	if in := st.Carried(); err == nil && in != nil {

@@ -1,7 +1,8 @@
 // Package kept stores what a desk has submitted, until it has seen every receipt. Nodes that go
-// back to a snapshot or a backup lose what came after it, and then only the desks know.
+// back to a snapshot or a backup lose what came after it, and then only the desks know. Start at
+// [Store].
 //
-// Package sign adds the records, and package query compares them with the log. Several processes
+// Package officer adds the records, and package query compares them with the log. Several processes
 // may share a store: each record is a file, and is replaced atomically.
 package kept
 

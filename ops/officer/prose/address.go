@@ -1,6 +1,7 @@
 // Package prose helps to read what another party has written: it keeps addresses whole inside
 // right-to-left text, doubts a wrong language tag, and translates the texts that no person worded.
-// It never changes what was signed.
+// It never changes what was signed. Each file has one subject; start at [SplitAtAddresses] and
+// [Translate].
 package prose
 
 import (

@@ -1,4 +1,3 @@
-// Package query sends the requests of the officer's side to our group.
 package query
 
 import (

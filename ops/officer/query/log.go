@@ -1,5 +1,12 @@
-// Package query reads from our group. [Log] has the lookups that every part uses. [Gatherer] is the
-// first step of a new statement: it fetches, as one value, all that the pure steps need.
+// Package query sends the requests of the officer's side to our group, and reads its log. Start at
+// [Log]. Each type uses those above it:
+//
+//   - [Connection] sends requests (connection.go), and fetches bodies (bodies.go).
+//   - [Log] has the lookups that every part uses. Most other files add those of one subject.
+//   - [Gatherer] fetches, as one value, all that the pure steps of a new statement need
+//     (material.go, survey.go, circumstances.go).
+//
+// With [Needs], an act says beforehand what it will read, so that one round trip can fetch it all.
 package query
 
 import (

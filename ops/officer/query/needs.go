@@ -1,6 +1,3 @@
-// Package query lets a command or a view (an "act") say beforehand which data it will read, so that
-// one round trip can fetch it all. It also reads the ids by which officers name statements. It is
-// pure.
 package query
 
 import (
@@ -14,6 +11,9 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 )
+
+// This file lets a command or a view (an "act") say beforehand which data it will read. It also
+// reads the ids by which officers name statements. It does no I/O.
 
 // Needs names what an act is about to read, so that all of it takes one round trip. It changes no
 // result: what is left out is fetched when it is read, and what is named in vain costs only bytes.
@@ -74,8 +74,8 @@ func needsToFindRepetition(h *hotline.Header) Needs {
 	return Needs{Drafts: true, Recent: []hotline.Kind{h.Kind}}
 }
 
-// NeedsOfCase returns what the page of a case reads. asked is when another party first sent an inquiry
-// in it, or 0: the page looks for what became of that.
+// NeedsOfCase returns what the page of a case reads. asked is when another party first sent an
+// inquiry in it, or 0: the page looks for what became of that.
 func NeedsOfCase(id hotline.CaseID, asked hotline.Time) Needs {
 	n := Needs{Status: true, Drafts: true, inCase: &id,
 		lists: []*desk.Request{{Inbox: IndexRequest(NewStatementsPage, 0)}, {Notes: &desk.NotesRequest{Case: &id}}}}
@@ -91,14 +91,14 @@ func IndexRequest(limit, before uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: limit, Before: before, NoLineTests: true, Answers: true, Phrases: true}
 }
 
-// listRequest returns the first request for a list of the newest statements, without line tests. It asks
-// for one more than the list holds, to learn whether older ones exist.
+// listRequest returns the first request for a list of the newest statements, without line tests. It
+// asks for one more than the list holds, to learn whether older ones exist.
 func listRequest(length uint64) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: min(length+1, hotline.MaxDeskInbox), NoLineTests: true}
 }
 
-// NeedsOfCorrectedCase is NeedsOfCase for a case of another party that has retracted something in it. The
-// page looks for our inquiries before the case was opened.
+// NeedsOfCorrectedCase is NeedsOfCase for a case of another party that has retracted something in
+// it. The page looks for our inquiries before the case was opened.
 func NeedsOfCorrectedCase(id hotline.CaseID, opened hotline.Time) Needs {
 	n := NeedsOfCase(id, 0)
 	n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(max(0, opened-RecentSpan))})
@@ -159,8 +159,8 @@ func oursRequest(k hotline.Kind, since hotline.Time) *desk.Request {
 // ourListsRequest returns the request for our newest lists of contacts or of networks.
 func ourListsRequest(k hotline.Kind) *desk.Request { return oursRequest(k, 0) }
 
-// strictRequest returns the request for the recent statements under RED and AMBER+STRICT that can hold an
-// officer's words.
+// strictRequest returns the request for the recent statements under RED and AMBER+STRICT that can
+// hold an officer's words.
 func strictRequest(now hotline.Time) *desk.Request {
 	r := desk.InboxRequest{Since: max(0, now-RecentSpan), Strict: true}
 	for _, rules := range hotline.Kinds() {
@@ -186,7 +186,8 @@ func ofKind(k hotline.Kind, since hotline.Time) desk.InboxRequest {
 	return desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}
 }
 
-// GatherRequest returns the request for what ScanLog lists for r, with at most most of the statements.
+// GatherRequest returns the request for what ScanLog lists for r, with at most most of the
+// statements.
 func GatherRequest(r desk.InboxRequest, only desk.Selection, most uint64) *desk.Request {
 	r.Limit = hotline.MaxDeskInbox
 	return &desk.Request{Gather: &desk.GatherRequest{Inbox: &r, Only: only, Most: most}}
@@ -204,7 +205,8 @@ const (
 	MostReports = 64           // how many statements it opens, newest first
 )
 
-// reportKinds lists the kinds that report an event, where a duplicate would look like a second event.
+// reportKinds lists the kinds that report an event, where a duplicate would look like a second
+// event.
 var reportKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
 
 // accusingKinds lists the kinds that call some traffic an attack. Their review compares it with the

@@ -1,4 +1,5 @@
-// Package report lays out a [words.Report] as HTML to print, for the command and the console.
+// Package report lays out a [words.Report] as HTML to print, for the command and the console. Start
+// at [Write].
 //
 // The brief comes first, and is for a director: the officer's summary, what we must decide, and
 // each situation with its table. It cuts quotations at a fixed length. The record begins on

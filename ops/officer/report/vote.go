@@ -16,7 +16,7 @@ import (
 // questionLines returns each question of a case with its result, and then the evidence. It does
 // not shorten the question, which may name its subject last.
 func (p *page) questionLines(c *words.ReportCase) (lines []line) {
-	add := func(row words.Row) { // package view has made the asker's words in it safe
+	add := func(row words.Row) { // package words has made the asker's words in it safe
 		text := words.IsolateAddresses(strings.ReplaceAll(row.Value, "\n", " · "))
 		lines = append(lines, line{Lead: codebook.Sentence(row.Name), Text: text})
 	}

@@ -1,6 +1,6 @@
 // Package review says what an officer must know before signing: who will read the statements, what
 // looks like a mistake, and what needs consent. Commands, watch and the console only show its
-// result, to the author and to the releaser. It is pure.
+// result, to the author and to the releaser. It is pure. Start at [Of], which returns a [Review].
 //
 // It looks at the finished body for each reader, not at how that came about. It walks every text by
 // reflection, so a new field cannot be missed. It also reads an attached file, if that is text.

@@ -1,5 +1,5 @@
-// Package terminal prints the models of package view as text, with columns, wrapping and colours.
-// It has no key and opens no connection.
+// Package terminal prints the models of package words as text, with columns, wrapping and colours.
+// It has no key and opens no connection. Start at [Sheet].
 //
 // Other programs use [example.org/hotline/ops/client].
 package terminal

@@ -1,7 +1,3 @@
-// Package unlock holds an officer's unlocked key in a background process for a limited time (a
-// sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
-// it. Requests and replies are lines of JSON on a socket that only the officer can reach. On
-// Windows a named pipe takes its place. A key that no agent holds is locked by way of [heldKey].
 package unlock
 
 import (
@@ -24,6 +20,11 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/home"
 )
+
+// The agent holds an officer's unlocked key in a background process for a limited time (a sitting),
+// as ssh-agent does. Commands send it messages and get signatures; the key never leaves it.
+// Requests and replies are lines of JSON on a socket that only the officer can reach. On Windows a
+// named pipe takes its place. A key that no agent holds is locked by way of [heldKey].
 
 // locked returns the failure of a key that the agent no longer signs with.
 func locked(why string) error {

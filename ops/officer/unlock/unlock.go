@@ -1,5 +1,7 @@
-// Package unlock opens an officer's signing key. The key may be in an encrypted file, in a hardware
-// token, or in the background process that keeps it unlocked for some hours (package agent).
+// Package unlock opens an officer's signing key, and locks it again. Start at [Key]. The key may be
+// in an encrypted file, in a hardware token, or in the agent: a background process that keeps it
+// unlocked for some hours (agent*.go). A key that no agent holds is locked by way of held.go and
+// lock_mark.go.
 package unlock
 
 import (

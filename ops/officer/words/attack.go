@@ -60,7 +60,7 @@ type Standing struct {
 	Advice string
 }
 
-// AttackText is the row of an attack in the reader's words. Package situation takes the title, the
+// AttackText is the row of an attack in the reader's words. Package board takes the title, the
 // route and the turn from it, and has a table in place of its lines.
 type AttackText struct {
 	Standing // What is "" unless the turn is ours

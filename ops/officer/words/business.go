@@ -1,12 +1,13 @@
-// Package words words what stands between states without being an attack: advance notices, calls
-// for consultations, requests for help, questions, admissions at an adviser, and suspensions.
-// Package agenda finds them, and every screen shows them in these words. The package does no I/O.
 package words
 
 import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
+
+// Business is what stands between states without being an attack: advance notices, calls for
+// consultations, requests for help, questions, admissions at an adviser, and suspensions. Package
+// cases finds them, and every screen shows them in these words.
 
 // BusinessRow is one piece of open business.
 type BusinessRow struct {
@@ -46,7 +47,7 @@ type BusinessLine struct {
 	Answer *BusinessAnswer
 }
 
-// businessFormatter is a Formatter, whose package imports this one.
+// businessFormatter is the part of [Formatter] that words business.
 type businessFormatter interface {
 	Text(k codebook.Key, args ...string) string
 	Fact(field string, code int) string

@@ -44,7 +44,8 @@ func VoteVerdict(p businessFormatter, votes *hotline.Count, now hotline.Time) st
 	return p.Say(verdicts[v.Result], "count", voteSupport(p, votes))
 }
 
-// voteSupport says how many parties chose the proposal and how many are needed, or why we cannot tell.
+// voteSupport says how many parties chose the proposal and how many are needed, or why we cannot
+// tell.
 func voteSupport(p businessFormatter, votes *hotline.Count) string {
 	proposal, need := QuoteOption(p, votes.Options[0].Text), strconv.Itoa(votes.Needed)
 	switch {
@@ -75,8 +76,8 @@ func votesFor(p businessFormatter, count int, option string) string {
 	return p.Say("votes-for", "count", strconv.Itoa(count), "option", QuoteOption(p, option))
 }
 
-// voteReservations returns what limits a verdict: that positions can still come or may be missing, and
-// a retraction that has not voided the question.
+// voteReservations returns what limits a verdict: that positions can still come or may be missing,
+// and a retraction that has not voided the question.
 func voteReservations(p businessFormatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
 	v := casefile.VoteOn(votes, now)
 	switch v.Result {

@@ -1,11 +1,3 @@
-// Package words holds what an officer sees, independent of any screen: plain data ([Sent], [Draft],
-// [Counted]), phrases in the reader's language ([Formatter]) and labelled rows ([Fields]). It does
-// no I/O. Package terminal and the browser console both render it.
-//
-// A new field of a body needs no code here: its json tag names its label in the codebook. A field
-// of a new type needs a case in Fields.addValue.
-//
-// Other programs use [example.org/hotline/ops/client].
 package words
 
 import (

@@ -21,8 +21,8 @@ type NoticeRemark struct {
 // maxNotices limits the notices that get a remark of their own.
 const maxNotices = 3
 
-// NoticeRemarks words the notices for a screen with a label. It quotes nothing of a stricter notice: any
-// party could otherwise keep a review from the telephones of our releasers.
+// NoticeRemarks words the notices for a screen with a label. It quotes nothing of a stricter
+// notice: any party could otherwise keep a review from the telephones of our releasers.
 func NoticeRemarks(f *Formatter, a *history.Announced, label hotline.TLP) (list []NoticeRemark) {
 	notices := a.InTurns()
 	for _, n := range notices[:min(len(notices), maxNotices)] {

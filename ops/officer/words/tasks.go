@@ -14,7 +14,7 @@ import (
 )
 
 // Overview holds all that is open at a desk, in the parts in which it is read. Screens do not lay
-// out the parts: package worklist makes one list of them.
+// out the parts: package board makes one list of them.
 type Overview struct {
 	Agenda
 	Marked    []MarkedCase // live cases that are disputed or late
@@ -43,7 +43,7 @@ type UnsentList struct {
 	Err     explained       // why the act cannot be opened; it can then only be discarded
 }
 
-// explained is an officer.Failure, whose package imports this one.
+// explained is an error that can word itself, such as a fault.Failure.
 type explained interface {
 	error
 	In(*codebook.Book) (text, next, detail string)

@@ -1,6 +1,3 @@
-// Package compose decides what a new statement takes from the history of its case: which rows go to
-// which reader, what is hidden, and what a correction retracts. It works on typed values, and is
-// pure.
 package compose
 
 import (
@@ -116,8 +113,8 @@ func FilterByTarget(t hotline.Traffic, keep func(target netip.Addr) bool) hotlin
 	return t
 }
 
-// orderInTurns orders rows so that each key has one before any has a second. A cut at the end of the
-// list then loses as few keys as it can.
+// orderInTurns orders rows so that each key has one before any has a second. A cut at the end of
+// the list then loses as few keys as it can.
 func orderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []hotline.TrafficRow {
 	var turns [][]hotline.TrafficRow
 	seen := map[string]int{}
@@ -132,14 +129,15 @@ func orderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string
 	return slices.Concat(turns...)
 }
 
-// SampleRows returns the rows that a statement has room for, and counts the others. Each target gets a
-// row before any gets a second, and so does each source of a target.
+// SampleRows returns the rows that a statement has room for, and counts the others. Each target
+// gets a row before any gets a second, and so does each source of a target.
 func SampleRows(rows []hotline.TrafficRow, room int) hotline.Traffic {
 	fit := min(len(rows), room)
 	return hotline.Traffic{Rows: orderByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
 }
 
-// orderByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it can.
+// orderByEnds orders rows so that a cut at the end loses as few targets, and then sources, as it
+// can.
 func orderByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
 	rows = orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
 	return orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Target })

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/crypto/keys"
 )
 
-// heldKey is a key that a command holds in its own process, such as one in a token. It locks as a key
-// in an agent does, by way of a [LockMark].
+// heldKey is a key that a command holds in its own process, such as one in a token. It locks as a
+// key in an agent does, by way of a [LockMark].
 type heldKey struct {
 	key     keys.Signer
 	mark    *LockMark

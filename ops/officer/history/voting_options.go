@@ -1,5 +1,3 @@
-// Package history caches the options of questions that this process has read, so that a position
-// can be shown in words. An id identifies exact content, so all sessions share the cache.
 package history
 
 import (
@@ -7,6 +5,9 @@ import (
 
 	"example.org/hotline/hotline"
 )
+
+// The options of the questions that this process has read are cached, so that a position can be
+// shown in words. An id identifies exact content, so all sessions share the cache.
 
 var (
 	mu sync.Mutex

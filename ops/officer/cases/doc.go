@@ -1,0 +1,15 @@
+// Package cases builds the models that a desk's screens show, from the verified statements in our
+// log. Most of them are types of package words. Start at [Reader], and at [Reader.Case] in page.go.
+//
+//	index*.go        which cases there are; recent.go keeps those that were read last
+//	agenda*.go       what waits for an officer; inbox.go and overview.go add the rest that is open
+//	attacks.go       the attacks that go on, with attack_rows.go, cards.go and rounds.go
+//	page.go          one case; move.go says who must act next
+//	conversation.go  the conversation with one party
+//	elsewhere.go     the other attacks that list an address
+//	withdrawn.go     what other states have lately taken back or reported as ended
+//	subjects.go      the statements that a form can be about
+//	export.go        a case for other tools; spare*.go marks what must not be blocked
+//	report*.go       the printed reports
+//	picture.go       the weekly situation picture
+package cases
