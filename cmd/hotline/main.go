@@ -15,7 +15,7 @@
 //   - technician: running the service (ready, line, ladder, backup, export, envelope, bridge)
 //   - cli: what all verbs share: flags, output, questions, the session, the key's agent
 //
-// Four verbs have their machinery beside these: watch in watch, drill run in player, bridge in
+// Four verbs have their machinery beside these: watch in watch, drill run in drill, bridge in
 // bridge, and console FOLDER in firstday.
 //
 // The tests of all verbs are in this folder, because each further test program would link most of

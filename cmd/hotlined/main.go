@@ -1,6 +1,10 @@
-// Hotlined is the daemon of one node of a party. It reads its configuration (package ops/party/config)
-// and runs one node (package ops/node). Start with run; check verifies the configuration,
-// documents and keys without starting a node.
+// Hotlined is the daemon of one node of a party. It reads its configuration (package
+// ops/party/config) and runs one node (package ops/node). Start with run; check verifies the
+// configuration, documents and keys without starting a node.
+//
+// main.go has these two commands, and most others have a file of their name. control.go is the
+// socket through which they ask the running node. as_service.go and sandbox_*.go try a command in
+// the sandbox of the node's systemd unit.
 package main
 
 import (

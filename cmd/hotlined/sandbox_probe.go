@@ -48,7 +48,8 @@ type probeReport struct {
 // maxProbeBytes limits the list of needs.
 const maxProbeBytes = 1 << 20
 
-// probeService reads needs from in, tries each without changing anything, and writes the results to out.
+// probeService reads needs from in, tries each without changing anything, and writes the results to
+// out.
 func probeService(in io.Reader, out io.Writer) error {
 	var needs []serviceNeed
 	if err := json.NewDecoder(io.LimitReader(in, maxProbeBytes)).Decode(&needs); err != nil {

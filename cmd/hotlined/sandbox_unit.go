@@ -1,13 +1,3 @@
-// Package main runs a program as systemd runs a node: with the user, the sandbox and the
-// credentials of the node's unit. systemd applies the unit's own lines, so nothing here models
-// them.
-//
-// [serviceUnit.Run] runs a command in that way. [serviceUnit.Lacks] has a probe try each [serviceNeed] of a node in that
-// way, and returns the lines that the unit lacks.
-//
-// The commands check and test-page start themselves so, as a transient unit. systemd decides what
-// fails; file modes only choose the advice. The running node is not asked to do it, since it may be
-// down or have older limits.
 package main
 
 import (
@@ -24,6 +14,17 @@ import (
 	"strings"
 	"time"
 )
+
+// The files sandbox_*.go run a program as systemd runs a node: with the user, the sandbox and the
+// credentials of the node's unit. systemd applies the unit's own lines, so nothing here models
+// them.
+//
+// [serviceUnit.Run] runs a command in that way. [serviceUnit.Lacks] has a probe try each
+// [serviceNeed] of a node in that way, and returns the lines that the unit lacks.
+//
+// The commands check and test-page start themselves so, as a transient unit. systemd decides what
+// fails; file modes only choose the advice. The running node is not asked to do it, since it may be
+// down or have older limits.
 
 const (
 	// runtimeUnits exists only where systemd runs.

@@ -1,5 +1,6 @@
-// Package help lays out the first page of a program's help, so that a newcomer meets the daily
-// commands first.
+// Package help lays out a program's help. Start at [Arrange], which orders its first page, so that
+// a newcomer meets the daily commands first. [WriteManPages] writes the man pages, and [DidYouMean]
+// answers a mistyped word.
 package help
 
 import (

@@ -1,4 +1,5 @@
-// Package tty hides how the terminals of Unix and the consoles of Windows differ.
+// Package tty hides how the terminals of Unix and the consoles of Windows differ. Start at
+// [OpenKeyboard] and [OpenScreen].
 package tty
 
 import (

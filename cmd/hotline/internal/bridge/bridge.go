@@ -1,5 +1,5 @@
 // Package bridge copies a party's statements to the tools of its response team: a MISP feed
-// directory, a ticket queue, a webhook.
+// directory, a ticket queue, a webhook. Start at [Open] and [Bridge.Run].
 //
 // The log is the only queue. Each target follows it with its own goroutine and its own stored
 // cursor, which moves only after the target has accepted a statement. So a target that is down

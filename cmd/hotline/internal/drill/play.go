@@ -1,5 +1,3 @@
-// Package drill plays one officer's steps of a scripted exercise, and collects its statements from
-// the log. Package drill reads the script and judges the result.
 package drill
 
 import (

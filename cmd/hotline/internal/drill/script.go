@@ -1,6 +1,10 @@
-// Package drill reads and evaluates scripted exercises. [Read] parses the [Script] that the parties
-// agreed on. [Evaluate] checks a [Record] of one party's ledger for whether the expected events
-// happened in time. The package neither signs nor sends anything.
+// Package drill plays and judges scripted exercises. Start at [Script]. There are three steps:
+//
+//  1. [Read] parses the script that the parties agreed on (script*.go).
+//  2. [Play] plays one officer's steps, and [EvaluateLog] collects the exercise's statements from
+//     the log (play*.go). Only this step signs or sends anything.
+//  3. [Evaluate] checks a [Record] of one party's ledger for whether the expected events happened
+//     in time (evaluate.go).
 package drill
 
 import (

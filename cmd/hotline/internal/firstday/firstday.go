@@ -1,6 +1,6 @@
 // Package firstday installs an officer's folder on their machine, and asks the questions of their
 // first day. Only hotline console FOLDER uses it: a desk that waits for an answer does not ring, so
-// the daily command must ask none of them.
+// the daily command must ask none of them. Start at [Install] and [Day.Finish].
 package firstday
 
 import (

@@ -1,7 +1,7 @@
 // Package signing holds the verbs with which an officer signs statements, and starts the two desks
 // at which officers do so: watch and console.
 //
-// Most kinds of statement have no file here. form.go makes a verb of each officer.Form (adopt,
+// Most kinds of statement have no file here. form.go makes a verb of each form.Form (adopt,
 // assess, inquire, reply, send and others), and form_prompt.go asks for what its flags leave open.
 // Before a signature, attack.go asks who attacks whom, observations.go reads pasted traffic, and
 // review.go shows the cautions.

@@ -5,6 +5,8 @@
 //   - for a dead line: card, envelope
 //   - copies of the log: backup, export, proof
 //   - for other programs: events, bridge
+//
+// Start at [Commands]. Most verbs have a file of their name.
 package technician
 
 import (

@@ -1,4 +1,3 @@
-// Package help writes the man pages of a program.
 package help
 
 import (
