@@ -4,8 +4,8 @@
 // values that they propose, and runs each verb that writes a file or a statement. On each
 // screen, marked words must stand under a label that is as strict as their own, and the screens of
 // a telephone must have none above its limit. The test takes the routes and verbs from the
-// programs, so a new one fails it until it is crawled, or is listed in crawl_ways_test.go with the reason why
-// not.
+// programs, so a new one fails it until it is crawled, or is listed in crawl_ways_test.go with the
+// reason why not.
 
 package testnet
 
@@ -67,8 +67,8 @@ type crawl struct {
 	mislabelled map[string]bool // the places on screens that were reported
 }
 
-// crawlLabels crawls the programs in the directory bin, or builds them if bin is empty. It must be called
-// in the folder testnet, from a test program that can run as a node.
+// crawlLabels crawls the programs in the directory bin, or builds them if bin is empty. It must be
+// called in the folder testnet, from a test program that can run as a node.
 func crawlLabels(t *testing.T, bin string) {
 	c := start(t, bin)
 	c.must(os.WriteFile(filepath.Join(c.home("XA-L1"), "contacts.toml"),

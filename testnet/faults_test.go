@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestFaults tests every promise of testnet.Faults against real processes. HOTLINE_FAULT_ROUNDS
+// TestFaults tests every promise of faults.All against real processes. HOTLINE_FAULT_ROUNDS
 // sets the rounds of each; "full" means a full run. Without it, reach times only two of its single
 // faults. HOTLINE_FAULT_SEED repeats the random choices of a run. With HOTLINE_FAULTS_REQUIRED a
 // missing requirement of the machine fails the test.

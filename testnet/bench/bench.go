@@ -1,5 +1,6 @@
 // Package bench measures networks of real processes, and the floor of each figure on the same
-// machine. bench.go runs the [Sections]; most have a file of their name.
+// machine. bench.go runs the [Sections]; most have a file of their name. nats*.go run the server
+// with which it compares.
 package bench
 
 import (

@@ -1,6 +1,3 @@
-// Package bench runs NATS JetStream between two sites, as a yardstick for the benchmark. A message
-// is stored in a stream at the first site, and copied over a leaf node connection with TLS into a
-// stream at the second. The package needs the program nats-server, and no library of NATS.
 package bench
 
 import (
@@ -24,6 +21,10 @@ import (
 	"example.org/hotline/testnet/wan"
 )
 
+// NATS JetStream runs between two sites, as a yardstick for the benchmark. A message is stored in a
+// stream at the first site, and copied over a leaf node connection with TLS into a stream at the
+// second. This needs the program nats-server, and no library of NATS.
+
 const program = "nats-server"
 
 // natsVersion returns the version of the installed server.
@@ -38,9 +39,9 @@ type natsPair struct {
 	sender, receiver *client
 }
 
-// startNATS runs a cluster of the given size at each of the first two sites, with its files in dir, and
-// returns when a message has crossed the line. It calls start to launch each process. The caller
-// must close the natsPair, even after an error.
+// startNATS runs a cluster of the given size at each of the first two sites, with its files in dir,
+// and returns when a message has crossed the line. It calls start to launch each process. The
+// caller must close the natsPair, even after an error.
 func startNATS(ctx context.Context, sites *wan.Net, nodes int, dir string, start func(*exec.Cmd) error) (*natsPair, error) {
 	p := new(natsPair)
 	if err := writeCertificate(dir, nodes); err != nil {

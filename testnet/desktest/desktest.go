@@ -1,5 +1,5 @@
 // Package desktest gives a test an officer's session at a node whose answers the test writes
-// itself. For real groups see package far.
+// itself. For real groups see package far. Start at [Session] and [Host].
 package desktest
 
 import (

@@ -1,6 +1,7 @@
 // Package far counts the round trips of a desk that is far from its nodes. Unmodified nodes run in
 // the test's process, on virtual time, in which computing takes none. So the time that an act takes
-// is a count of round trips, with those of QUIC's handshake and congestion control.
+// is a count of round trips, with those of QUIC's handshake and congestion control. Start at
+// [Test].
 package far
 
 import (
@@ -30,7 +31,7 @@ const (
 	nodeDelay = time.Millisecond
 )
 
-// Network is the parties of a test. XA's territory is testnet.SampleTerritory.
+// Network is the parties of a test. XA's territory is network.SampleTerritory.
 type Network struct {
 	*network.Network
 	Dialer desk.Dialer // opens a desk's long line

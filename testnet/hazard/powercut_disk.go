@@ -1,10 +1,3 @@
-// Package hazard shows a test what a power cut would leave of a folder. It learns of each sync
-// from the kernel, so the code under test needs no hook, and cannot claim a sync that it has not
-// made. It works on Linux; elsewhere the test skips, or fails if HOTLINE_POWER_CUTS_REQUIRED is
-// set.
-//
-// A sync of a file saves its content. A sync of a folder saves its names. Everything else may be
-// lost, or may have reached the disk by luck.
 package hazard
 
 import (
@@ -17,6 +10,13 @@ import (
 	"sync"
 	"testing"
 )
+
+// A [Disk] learns of each sync from the kernel, so the code under test needs no hook, and cannot
+// claim a sync that it has not made. It works on Linux; elsewhere the test skips, or fails if
+// HOTLINE_POWER_CUTS_REQUIRED is set.
+//
+// A sync of a file saves its content. A sync of a folder saves its names. Everything else may be
+// lost, or may have reached the disk by luck.
 
 // A Disk notes the syncs of one test. It sees only those of the goroutine that called WatchDisk.
 type Disk struct {
@@ -39,7 +39,8 @@ type inode struct {
 	names   map[string]*inode // of a folder, at its last sync
 }
 
-// WatchDisk returns a disk for a new temporary folder. Call it once, from the goroutine of the test.
+// WatchDisk returns a disk for a new temporary folder. Call it once, from the goroutine of the
+// test.
 func WatchDisk(t testing.TB) *Disk {
 	t.Helper()
 	dir, err := filepath.EvalSymlinks(t.TempDir())

@@ -1,5 +1,5 @@
 // Package invariants checks what must hold in exported logs after any fault. It shares no code with
-// the ledger: duties.go derives the duties a second time.
+// the ledger: duties.go derives the duties a second time. Start at [Logs.Check].
 package invariants
 
 import (

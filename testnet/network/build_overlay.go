@@ -1,4 +1,3 @@
-// Package network builds this module's programs from edited sources, or from a released commit.
 package network
 
 import (

@@ -1,5 +1,3 @@
-// Package network makes file systems that fill, stall or lose power, and saves and restores the files
-// of a folder.
 package network
 
 import (
@@ -18,8 +16,8 @@ type LoopDisk struct {
 // diskSize is the size of a disk in bytes. The file is sparse and takes only the written bytes.
 const diskSize = 2 << 30
 
-// NewLoopDisk creates an empty disk image and mounts it. at is the mount point, which must not exist
-// yet.
+// NewLoopDisk creates an empty disk image and mounts it. at is the mount point, which must not
+// exist yet.
 func NewLoopDisk(ctx context.Context, at string) (*LoopDisk, error) {
 	d := &LoopDisk{file: at + ".img", Dir: at}
 	if err := os.WriteFile(d.file, nil, 0o600); err != nil {

@@ -4,9 +4,9 @@
 // [New] creates a [Network], and [Network.Start] runs its nodes (process.go). An [Officer] signs
 // letters (letters.go) and watches events. With Options.Relay, [Network.Cut] drops datagrams.
 //
-// Package testnet has aliases of Options, Party, Node, Officer, Letter and Watch, so each of their
-// exported fields and methods is a promise to later releases. What only the packages beside this
-// one need is therefore a function, such as [PartyOf].
+// A node can run another program, or on another disk. build_*.go build this module's programs from
+// edited sources, or from a released commit. disk*.go make file systems that fill, stall or lose
+// power, and save and restore the files of a folder.
 package network
 
 import (

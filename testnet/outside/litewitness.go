@@ -1,4 +1,3 @@
-// Package outside runs the real witness of that name on loopback, for tests.
 package outside
 
 import (

@@ -1,4 +1,3 @@
-// Package outside makes tokens in software (SoftHSM) for tests.
 package outside
 
 import (
@@ -14,8 +13,8 @@ const TokenPIN = "1234"
 // TokenModule is the path of SoftHSM's library on Debian.
 const TokenModule = "/usr/lib/softhsm/libsofthsm2.so"
 
-// TokensRequired names the environment variable that makes tests fail, instead of skip, if SoftHSM is not
-// installed.
+// TokensRequired names the environment variable that makes tests fail, instead of skip, if SoftHSM
+// is not installed.
 const TokensRequired = "HOTLINE_TOKENS_REQUIRED"
 
 // RootToken and OfficerToken are the labels of the two test tokens.
@@ -26,8 +25,8 @@ const (
 
 var dir string // holds the tokens; empty until they are created
 
-// RunWithTokens runs the tests of a program, removes the tokens, and returns the exit code. TestMain calls
-// it.
+// RunWithTokens runs the tests of a program, removes the tokens, and returns the exit code.
+// TestMain calls it.
 func RunWithTokens(m *testing.M) int {
 	code := m.Run()
 	if dir != "" {
@@ -36,8 +35,8 @@ func RunWithTokens(m *testing.M) int {
 	return code
 }
 
-// NewTokens creates the two test tokens and returns the path of their PKCS#11 module. SoftHSM reads its
-// settings only once per process, so all tests of a program share the tokens of the first call.
+// NewTokens creates the two test tokens and returns the path of their PKCS#11 module. SoftHSM reads
+// its settings only once per process, so all tests of a program share the tokens of the first call.
 func NewTokens(t testing.TB) string {
 	t.Helper()
 	if _, err := os.Stat(TokenModule); err != nil {

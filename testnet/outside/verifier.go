@@ -1,4 +1,3 @@
-// Package outside lets tests run the verifier in JavaScript, which shares no code with Hotline.
 package outside
 
 import (
@@ -8,8 +7,8 @@ import (
 	"testing"
 )
 
-// VerifierCommand returns a call of the verifier in the repository at root. If the verifier cannot run, the
-// result is nil, or the test fails if HOTLINE_VERIFIER_REQUIRED is set.
+// VerifierCommand returns a call of the verifier in the repository at root. If the verifier cannot
+// run, the result is nil, or the test fails if HOTLINE_VERIFIER_REQUIRED is set.
 func VerifierCommand(t *testing.T, root string, args ...string) *exec.Cmd {
 	t.Helper()
 	dir := filepath.Join(root, "hotline", "testdata", "verifier")

@@ -1,5 +1,3 @@
-// Package outside checks abuse reports against the published schema of XARF 4. The schema is not
-// part of this repository: it lies beside it, in ../shared/data/xarf.
 package outside
 
 import (
@@ -14,6 +12,8 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
+
+// The schema of XARF 4 is not part of this repository: it lies beside it, in ../shared/data/xarf.
 
 // published is the base URL by which the files of the XARF schema refer to each other.
 const published = "https://xarf.org/schemas/v4/"

@@ -1,4 +1,3 @@
-// Package story is the other party for people who practise hotline setup.
 package story
 
 import (

@@ -1,6 +1,7 @@
-// Package story plays the demonstration of testnet up: a stopped attack (victim.go), three
-// warnings (story.go, lapses.go) and the audit (report.go). practice.go then prepares the desks for
-// a newcomer.
+// Package story plays the other side for newcomers. Start at [Run], the demonstration of testnet
+// up: a stopped attack (victim.go), three warnings (story.go, lapses.go) and the audit (report.go).
+// practice.go then prepares the desks to practise at. A [Partner] is the other party for people who
+// practise hotline setup.
 package story
 
 import (

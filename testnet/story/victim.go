@@ -32,7 +32,7 @@ const eveAlert = `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":%[3
 	`"source":{"ip":%[3]q,"port":%[4]d},"target":{"ip":%[5]q,"port":%[6]d}}}` + "\n"
 
 // Attack writes alerts of the second party's sensor: traffic from eight addresses of
-// 198.51.100.0/24 into VictimTerritory, as many as one hit needs.
+// 198.51.100.0/24 into that party's territory, as many as one hit needs.
 func Attack(w *network.Network) error {
 	var lines strings.Builder
 	for i := range sensor.DefaultPartyThreshold {

@@ -1,6 +1,6 @@
 // Package virtual carries the packets of unmodified nodes and desks in memory, so that they can run
 // in a bubble of package testing/synctest. There computing takes no time and waiting costs none, so
-// a test is quick and does not depend on the load of the machine.
+// a test is quick and does not depend on the load of the machine. Start at [Packets].
 //
 // A goroutine that waits for a real socket or for a mutex stops the time of its bubble.
 //

@@ -1,9 +1,3 @@
-// Package wan builds networks of Linux network namespaces, so that tests can put real firewalls,
-// address translation and slow lines between processes on one machine. It needs root and the ip
-// command of iproute2.
-//
-// The namespaces are linked only to each other. The machine's own network is never changed, and no
-// packet can leave the machine.
 package wan
 
 import (
@@ -14,6 +8,12 @@ import (
 	"strings"
 	"sync/atomic"
 )
+
+// With Linux network namespaces, tests can put real firewalls, address translation and slow lines
+// between processes on one machine. That needs root and the ip command of iproute2.
+//
+// The namespaces are linked only to each other. The machine's own network is never changed, and no
+// packet can leave the machine.
 
 // A Namespace is one host with its own interfaces, routes and firewall.
 type Namespace struct {
@@ -32,8 +32,8 @@ func NamespacesAvailable() error {
 	return ns.Close()
 }
 
-// NewNamespace creates a namespace that has only a loopback interface. The label becomes part of its name in
-// "ip netns list". The caller must close it.
+// NewNamespace creates a namespace that has only a loopback interface. The label becomes part of
+// its name in "ip netns list". The caller must close it.
 func NewNamespace(label string) (*Namespace, error) {
 	ns := &Namespace{fmt.Sprintf("hotline-%d-%d-%s", os.Getpid(), created.Add(1), label)}
 	if err := runCommand("ip", "netns", "add", ns.name); err != nil {

@@ -1,6 +1,7 @@
-// Package wan joins sites by emulated long-distance lines. Each site is a network namespace, and
-// each line carries its IP packets through this process, which delays, drops and queues them. So
-// TCP and UDP meet the same line, and the kernel needs no netem. No packet leaves the machine.
+// Package wan joins sites on one machine by emulated long-distance lines. Start at [New] and
+// [Net.Connect]. Each site is a [Namespace] (netns*.go), and each [Line] carries its IP packets
+// through this process, which delays, drops and queues them. So TCP and UDP meet the same line, and
+// the kernel needs no netem. No packet leaves the machine.
 package wan
 
 import (

@@ -200,7 +200,7 @@ func (r *partyRecord) addDuty(o *invariants.Owed) {
 }
 
 // revised returns when a retraction or a new verdict may have ended a duty, or an automatic alert
-// that could no longer go to the guest. testnet.Duties follows none of these.
+// that could no longer go to the guest. invariants.Duties follows none of these.
 func (r *partyRecord) revised(o *invariants.Owed) hotline.Time {
 	_, at := r.first(func(st *hotline.Statement, at hotline.Time) bool {
 		h := &st.Header

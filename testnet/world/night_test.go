@@ -1,36 +1,3 @@
-// Package world is a game that tests promises where features meet. Each seed is one night of acts
-// and faults on a virtual network. HACKING says how to add an act or a check.
-//
-// Three or four parties play. Officers open sessions of ops/officer, as the commands do, and nodes
-// page over real webhooks and syslog. The seed draws from nightActs. On even seeds a party starts
-// with a wrong clock. On seeds 2, 7, 12 and so on, a fourth party joins and leaves. Seeds 2, 3, 6,
-// 7 and so on end with a long failure of one party's phone.
-//
-// Each check has a file, which says exactly what must hold:
-//   - woken_test.go: an urgent item pages somebody who can act, once a term. Time skips up to a
-//     minute, so a page may be 150 seconds late.
-//   - attempts_test.go: an open page reaches its officers' own channel once that works again.
-//   - uplinks_test.go: a FLASH has its receipt within 3 seconds while any node reaches the peer.
-//   - guest_test.go: each duty on a desk can be done, and a leaver's last warning pages.
-//   - clocks_test.go: a wrong clock pages the technician, and one wrong node of three dates no
-//     entry.
-//   - history_test.go, corrections_test.go: desks and exports show a case as its log has it.
-//   - leaks_test.go, reports_test.go: no address or text reaches somebody who may not have it.
-//   - notes_test.go: no internal note is lost or leaves its party, and a call pages the director.
-//   - conduct_test.go: one party evades its duties, and hands in all, part or none of its log. The
-//     audit reports each lapse that it signed, and blames nobody for what a log does not hold.
-//
-// Several checks follow marks: addresses and names that occur only once in a night. Officers write
-// them into any text, in several spellings. They never confirm a caution, so a refusal is a good
-// outcome.
-//
-// The game has no seats, advisers, sensors, bridge or parties without nodes. No flood fills a
-// limit, no party loses its log, and every party lists its networks.
-//
-// Beside the game, short seeded stories without faults follow marks from case to case. Scripts act
-// in them (scripts_test.go), and HOTLINE_LONG=1 plays more seeds:
-//   - labels_test.go: a value that we have only under a strict label leaves no wider, in any act.
-//   - silenced_test.go: no statement of another party keeps our warning from a person.
 package world
 
 import (
@@ -48,6 +15,46 @@ import (
 	"example.org/hotline/testnet/invariants"
 	"example.org/hotline/testnet/quick"
 )
+
+// The night game tests promises where features meet. Each seed is one night of acts and faults on a
+// virtual network. HACKING says how to add an act or a check.
+//
+// Three or four parties play. Officers open sessions of ops/officer, as the commands do, and nodes
+// page over real webhooks and syslog. The seed draws from nightActs. On even seeds a party starts
+// with a wrong clock. On seeds 2, 7, 12 and so on, a fourth party joins and leaves. Seeds 2, 3, 6,
+// 7 and so on end with a long failure of one party's phone.
+//
+// Each check has a file, which says exactly what must hold:
+//   - night_woken_test.go: an urgent item pages somebody who can act, once a term. Time skips up to
+//     a minute, so a page may be 150 seconds late.
+//   - night_attempts_test.go: an open page reaches its officers' own channel once that works again.
+//   - night_uplinks_test.go: a FLASH has its receipt within 3 seconds while any node reaches the
+//     peer.
+//   - night_guest_test.go: each duty on a desk can be done, and a leaver's last warning pages.
+//   - night_clocks_test.go: a wrong clock pages the technician, and one wrong node of three dates
+//     no entry.
+//   - night_history_test.go, night_corrections_test.go: desks and exports show a case as its log
+//     has it.
+//   - night_leaks_test.go, night_reports_test.go: no address or text reaches somebody who may not
+//     have it.
+//   - night_notes_test.go: no internal note is lost or leaves its party, and a call pages the
+//     director.
+//   - night_conduct_test.go: one party evades its duties, and hands in all, part or none of its
+//     log. The audit reports each lapse that it signed, and blames nobody for what a log does not
+//     hold.
+//
+// Several checks follow marks: addresses and names that occur only once in a night. Officers write
+// them into any text, in several spellings. They never confirm a caution, so a refusal is a good
+// outcome.
+//
+// The game has no seats, advisers, sensors, bridge or parties without nodes. No flood fills a
+// limit, no party loses its log, and every party lists its networks.
+//
+// Beside the game, short seeded stories without faults follow marks from case to case. Scripts act
+// in them (night_scripts_test.go), and HOTLINE_LONG=1 plays more seeds:
+//   - night_labels_test.go: a value that we have only under a strict label leaves no wider, in any
+//     act.
+//   - night_silenced_test.go: no statement of another party keeps our warning from a person.
 
 var (
 	nightSeeds = flag.Uint64("night.seeds", 2, "number of nights to play")

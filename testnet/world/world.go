@@ -1,5 +1,9 @@
 // Package world runs a network of parties on virtual time, and lets a test plan acts and faults in
-// it. The night game and the tests of testnet/virtual share it.
+// it. Start at [New] and [World]. faults.go has the faults, channels.go the channels that page, and
+// desks.go the officers' sessions.
+//
+// Its tests are the night game, which night_test.go explains. The tests of testnet/virtual use the
+// package too.
 package world
 
 import (

@@ -1,5 +1,3 @@
-// Package hazard makes small files that ask their reader for much work, and checks what reading
-// them allocates.
 package hazard
 
 import (
@@ -18,8 +16,8 @@ import (
 // MaxAllocated is what a reader may allocate until it has refused a file.
 const MaxAllocated = 200_000_000
 
-// AllocatesWithin fails the test if read allocates more than MaxAllocated in all, which also bounds its peak.
-// The count is that of the whole process, so the test must not be parallel.
+// AllocatesWithin fails the test if read allocates more than MaxAllocated in all, which also bounds
+// its peak. The count is that of the whole process, so the test must not be parallel.
 func AllocatesWithin(t testing.TB, name string, read func()) {
 	t.Helper()
 	SkipUnderRace(t)
