@@ -1,4 +1,5 @@
-// Package deploy holds the files of an installation: examples, the service's unit, packages.
+// Package deploy holds the files of an installation: examples, the service's unit, packages. Its
+// only Go name is [Config].
 package deploy
 
 import _ "embed"

@@ -1,6 +1,3 @@
-// Package docs makes the manuals into a set of files that needs neither a network nor the
-// source: each manual as HTML and as Markdown, the pictures, and a style sheet. The desk serves
-// that set as its Help, and the packages install it.
 package docs
 
 import (

@@ -9,7 +9,7 @@
 //	version.json     the sender and its program
 //
 // A parcel proves nothing about its sender. This package checks only that the files are well
-// formed, and verifies no signature.
+// formed, and verifies no signature. Start at [Parcel], and at [Search], which finds parcels.
 package parcel
 
 import (
