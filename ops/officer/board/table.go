@@ -118,7 +118,7 @@ func (l *Line) newer() *Saying {
 
 func (w *Writer) row(s *Situation, alike []*Line) Row {
 	l := alike[0]
-	r := Row{Lines: alike, States: w.states(sorted(seq.Map(alike, func(l *Line) hotline.Party { return l.State }))),
+	r := Row{Lines: alike, States: w.states(history.SortedParties(seq.Map(alike, func(l *Line) hotline.Party { return l.State }))),
 		They: w.cell(s, alike, func(l *Line) []Saying { return l.They }),
 		We:   w.cell(s, alike, func(l *Line) []Saying { return l.We }),
 		Next: w.next(alike)}

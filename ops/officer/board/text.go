@@ -130,7 +130,7 @@ func (w *Writer) addHeading(t *Text) {
 		whole.First.Origins = append(whole.First.Origins, a.First.Origins...)
 		whole.Victims = append(whole.Victims, a.Victims...)
 	}
-	whole.First.Origins, whole.Victims = sorted(whole.First.Origins), sorted(whole.Victims)
+	whole.First.Origins, whole.Victims = history.SortedParties(whole.First.Origins), history.SortedParties(whole.Victims)
 	text := w.AttackText(&whole, t.list.Self())
 	t.Title, t.Route = text.Title, text.Route
 	if t.IsFlood {
@@ -184,7 +184,7 @@ func (w *Writer) addTurns(t *Text) {
 		}
 	}
 	if awaited != nil {
-		t.Awaited = w.Text("console.move-theirs", "parties", w.PartyNames(sorted(awaited)))
+		t.Awaited = w.Text("console.move-theirs", "parties", w.PartyNames(history.SortedParties(awaited)))
 	}
 }
 
@@ -193,7 +193,7 @@ func (s *Situation) StatesIn(rows []*words.Attack) (states []hotline.Party) {
 	for _, a := range rows {
 		states = append(append(states, a.Victims...), a.First.Other)
 	}
-	return sorted(seq.Without(states, s.list.Self()))
+	return history.SortedParties(seq.Without(states, s.list.Self()))
 }
 
 var headings = map[hotline.Kind]codebook.Key{
@@ -265,7 +265,7 @@ func (w *Writer) wait(x Wait) Note {
 	if t.Class != 0 {
 		duty := t.DutyView
 		duty.Seat = x.Seat
-		n.Text = w.Text("situation.owed-by", "what", w.OwedName(&duty), "parties", w.states(sorted(x.Parties)))
+		n.Text = w.Text("situation.owed-by", "what", w.OwedName(&duty), "parties", w.states(history.SortedParties(x.Parties)))
 	}
 	if t.Header != nil && t.Count <= 1 {
 		n.Text += " (" + w.KindName(t.Header.Kind) + ")"
@@ -313,6 +313,3 @@ func (w *Writer) states(list []hotline.Party) string {
 	return w.List(seq.Map(list, w.PartyName))
 }
 
-func sorted(list []hotline.Party) []hotline.Party {
-	return slices.Compact(slices.Sorted(slices.Values(list)))
-}

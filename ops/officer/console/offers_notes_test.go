@@ -318,7 +318,7 @@ func (p *play) checkLaws() {
 			p.Errorf("law 4: %s sees an attack that is not listed: turns %q and %q", a.victim, ours.turn, theirs.turn)
 		case ours.turn == a.other && theirs.turn == a.victim:
 			p.Errorf("law 2: %s and %s wait for each other", a.victim, a.other)
-		case a.further != "": // see checkTrail
+		case a.further != "":
 		case a.hearsay && ours.turn == "XA": // the victim has asked the origin
 		case a.unsure && ours.turn == theirs.turn:
 		case ours.turn != a.mover || theirs.turn != a.mover && !a.isToPassOn():

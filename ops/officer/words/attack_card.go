@@ -59,6 +59,3 @@ func (a *Attack) awaitedAcknowledgements() []desk.DutyView {
 	})
 }
 
-func sortedParties(list []hotline.Party) []hotline.Party {
-	return slices.Compact(slices.Sorted(slices.Values(list)))
-}

@@ -21,7 +21,7 @@ import (
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
 		if list := history.CachedVotingOptions(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
-			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+QuoteOption(p, list[x.Choice-1]))
+			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+QuoteOption(p.Formatter, list[x.Choice-1]))
 			rest := *x
 			rest.Choice = 0
 			body = &rest

@@ -47,20 +47,6 @@ type BusinessLine struct {
 	Answer *BusinessAnswer
 }
 
-// businessFormatter is the part of [Formatter] that words business.
-type businessFormatter interface {
-	Text(k codebook.Key, args ...string) string
-	Fact(field string, code int) string
-	List(texts []string) string
-	Isolate(text string) string
-	PartyName(hotline.Party) string
-	PartyNames([]hotline.Party) string
-	FirstWords(hotline.Body) string
-	Say(name string, args ...string) string
-	Language() codebook.Language
-	Clock(hotline.Time) string
-	Parties([]hotline.Party) string
-}
 
 var names = map[hotline.Kind]codebook.Key{
 	hotline.KindAdvanceNotice:     "console.business-advance-notice",
@@ -72,7 +58,7 @@ var names = map[hotline.Kind]codebook.Key{
 }
 
 // Name says who announces, asks or has suspended what. It quotes no words.
-func (r *BusinessRow) Name(p businessFormatter) string {
+func (r *BusinessRow) Name(p *Formatter) string {
 	h := r.Header
 	key := names[h.Kind]
 	activity := ""
@@ -91,7 +77,7 @@ func (r *BusinessRow) Name(p businessFormatter) string {
 // maxNetworks is how many networks the row of an advance notice names.
 const maxNetworks = 4
 
-func firstNetworks(p businessFormatter, networks []string) string {
+func firstNetworks(p *Formatter, networks []string) string {
 	var shown []string
 	for _, network := range networks[:min(len(networks), maxNetworks)] {
 		shown = append(shown, p.Isolate(network))
@@ -103,7 +89,7 @@ func firstNetworks(p businessFormatter, networks []string) string {
 }
 
 // Lines returns what a row says below its name and its author's words. The row may be nil.
-func (r *BusinessRow) Lines(p businessFormatter) (lines []BusinessLine) {
+func (r *BusinessRow) Lines(p *Formatter) (lines []BusinessLine) {
 	if r == nil {
 		return nil
 	}

@@ -28,7 +28,7 @@ var attendanceTexts = map[codebook.Key]codebook.Key{prose.TakesPart: "situation.
 
 // Says tells what the codes and the fixed phrase of an answer say. Without either, it only names
 // the author, because the officer must then read the words.
-func (a *BusinessAnswer) Says(p businessFormatter) string {
+func (a *BusinessAnswer) Says(p *Formatter) string {
 	phrase, _ := prose.AttendanceIn(a.Body)
 	key := codebook.Key("situation.writes")
 	switch {
@@ -69,7 +69,7 @@ func (a *BusinessAnswer) OwnWords() string {
 
 // answerLines returns a line for each answer, the refusals first, and then names who has given
 // none.
-func (r *BusinessRow) answerLines(p businessFormatter) []BusinessLine {
+func (r *BusinessRow) answerLines(p *Formatter) []BusinessLine {
 	var refusals, others []BusinessLine
 	var silent, absent []string
 	var awaited *BusinessAnswer

@@ -14,7 +14,7 @@ import (
 
 // QuoteOption returns an option of a question in quotation marks, for use in a sentence of ours.
 // The asker wrote it, so it can neither begin a line nor end the quotation.
-func QuoteOption(p businessFormatter, option string) string {
+func QuoteOption(p *Formatter, option string) string {
 	option = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Quotation_Mark, r) {
 			return '\''
@@ -36,7 +36,7 @@ var verdicts = map[casefile.VoteResult]string{
 }
 
 // VoteVerdict says in one line how a vote stands at the time now.
-func VoteVerdict(p businessFormatter, votes *hotline.Count, now hotline.Time) string {
+func VoteVerdict(p *Formatter, votes *hotline.Count, now hotline.Time) string {
 	v := casefile.VoteOn(votes, now)
 	if v.Result == casefile.VoteRetracted { // a count would pass for a result
 		return p.Say("vote-retracted", "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
@@ -46,7 +46,7 @@ func VoteVerdict(p businessFormatter, votes *hotline.Count, now hotline.Time) st
 
 // voteSupport says how many parties chose the proposal and how many are needed, or why we cannot
 // tell.
-func voteSupport(p businessFormatter, votes *hotline.Count) string {
+func voteSupport(p *Formatter, votes *hotline.Count) string {
 	proposal, need := QuoteOption(p, votes.Options[0].Text), strconv.Itoa(votes.Needed)
 	switch {
 	case votes.Partial && len(votes.Tallies) > 0:
@@ -60,11 +60,11 @@ func voteSupport(p businessFormatter, votes *hotline.Count) string {
 }
 
 // tallyClaim is voteSupport according to a tally of the asker.
-func tallyClaim(p businessFormatter, votes *hotline.Count, t *hotline.TallyCheck) string {
+func tallyClaim(p *Formatter, votes *hotline.Count, t *hotline.TallyCheck) string {
 	return p.Say("tally-claim", "party", string(votes.From), "count", support(p, votes, t.For))
 }
 
-func support(p businessFormatter, votes *hotline.Count, count int) string {
+func support(p *Formatter, votes *hotline.Count, count int) string {
 	given := votesFor(p, count, votes.Options[0].Text)
 	if votes.Needed == 1 {
 		return p.Say("count-one", "votes", given)
@@ -72,13 +72,13 @@ func support(p businessFormatter, votes *hotline.Count, count int) string {
 	return p.Say("count", "votes", given, "need", strconv.Itoa(votes.Needed))
 }
 
-func votesFor(p businessFormatter, count int, option string) string {
+func votesFor(p *Formatter, count int, option string) string {
 	return p.Say("votes-for", "count", strconv.Itoa(count), "option", QuoteOption(p, option))
 }
 
 // voteReservations returns what limits a verdict: that positions can still come or may be missing,
 // and a retraction that has not voided the question.
-func voteReservations(p businessFormatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
+func voteReservations(p *Formatter, votes *hotline.Count, now hotline.Time) (phrases []string) {
 	v := casefile.VoteOn(votes, now)
 	switch v.Result {
 	case casefile.VoteRetracted:
@@ -101,7 +101,7 @@ func voteReservations(p businessFormatter, votes *hotline.Count, now hotline.Tim
 }
 
 // whoChose counts and names the parties that chose an option.
-func whoChose(p businessFormatter, option string, parties []hotline.Party) string {
+func whoChose(p *Formatter, option string, parties []hotline.Party) string {
 	if len(parties) == 0 {
 		return votesFor(p, 0, option)
 	}
@@ -111,7 +111,7 @@ func whoChose(p businessFormatter, option string, parties []hotline.Party) strin
 // maxNamed is how many parties a line gives by name. A longer line has only their codes.
 const maxNamed = 8
 
-func voters(p businessFormatter, parties []hotline.Party) string {
+func voters(p *Formatter, parties []hotline.Party) string {
 	if len(parties) > maxNamed {
 		return strings.Join(hotline.Strings(parties), ", ")
 	}
@@ -123,7 +123,7 @@ func voters(p businessFormatter, parties []hotline.Party) string {
 }
 
 // voteLines returns the verdict, who chose what, who has not voted, and the reservations.
-func (r *BusinessRow) voteLines(p businessFormatter) []BusinessLine {
+func (r *BusinessRow) voteLines(p *Formatter) []BusinessLine {
 	votes, now := r.Count, r.Count.Basis.Until
 	lines := []BusinessLine{{Text: VoteVerdict(p, votes, now)}}
 	options := votes.Options

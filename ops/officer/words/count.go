@@ -34,9 +34,9 @@ func (p *Fields) labelLines(label hotline.TLP, text string) string {
 // AddVoteResult adds the verdict as its first row. Then it adds the options of a question with
 // their parties, the members that answered without a vote, and the parties without a position.
 func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
-	p.addLabelledRow("count", p.Labelled(votes.TLP, VoteVerdict(p, votes, now)))
+	p.addLabelledRow("count", p.Labelled(votes.TLP, VoteVerdict(p.Formatter, votes, now)))
 	voters := p.Say("voters", "count", strconv.Itoa(votes.Parties))
-	p.addRow("count", "", strings.Join(append(voteReservations(p, votes, now), voters), "\n"))
+	p.addRow("count", "", strings.Join(append(voteReservations(p.Formatter, votes, now), voters), "\n"))
 	p.addTallies(votes, now)
 	if votes.Partial { // A partial count cannot tell which parties have no position.
 		return p
@@ -86,7 +86,7 @@ func (p *Formatter) VoteSummary(votes *hotline.Count) string {
 // addOptions adds each option of a question, with the parties that chose it according to counts.
 func (p *Fields) addOptions(votes *hotline.Count, counts []hotline.OptionCount) {
 	for i, o := range counts {
-		p.addRow("count", p.Say("option", "choice", strconv.Itoa(i+1)), whoChose(p, votes.Options[i].Text, o.Parties))
+		p.addRow("count", p.Say("option", "choice", strconv.Itoa(i+1)), whoChose(p.Formatter, votes.Options[i].Text, o.Parties))
 	}
 }
 
@@ -120,7 +120,7 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	for _, t := range n.Tallies {
 		if n.Partial {
 			if len(n.Tallies) > 1 { // the count above shows only the first
-				p.addLabelledRow("count", tallyClaim(p, n, &t))
+				p.addLabelledRow("count", tallyClaim(p.Formatter, n, &t))
 			}
 			p.addOptions(n, t.Options)
 		}

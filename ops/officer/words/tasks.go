@@ -10,6 +10,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -40,13 +42,7 @@ type UnsentList struct {
 	Issued  hotline.Time
 	Status  hotline.Status
 	Parties []hotline.Party // the states that lack something
-	Err     explained       // why the act cannot be opened; it can then only be discarded
-}
-
-// explained is an error that can word itself, such as a fault.Failure.
-type explained interface {
-	error
-	In(*codebook.Book) (text, next, detail string)
+	Err     *fault.Failure  // why the act cannot be opened; it can then only be discarded
 }
 
 // Text says in one sentence what waits.
@@ -79,7 +75,7 @@ func (p *Formatter) TaskName(t *Task) string {
 		for _, x := range t.Together {
 			states = append(states, x.Header.To...)
 		}
-		states = sortedParties(states)
+		states = history.SortedParties(states)
 		return p.taskName(t) + " · " +
 			p.Text("console.attack-card-drafts", "count", strconv.Itoa(len(states)), "parties", p.PartyNames(states))
 	}
