@@ -39,6 +39,7 @@ func TestSavedMails(t *testing.T) {
 	check(t, desk, [][2]string{
 		{"Subject: =?utf-8?Q?=5BTLP=3A?=\n =?utf-8?Q?RED=5D?=\n\n" + sshLine, ssh + " | TLP:RED"},
 		{"Subject: =?koi8-r?B?RVhFUkNJU0U=?=\n\n" + sshLine, ssh + " | EXERCISE"},
+		{"Subject: =?utf-8?Q?EXER?=\u00a0\n =?utf-8?Q?CISE?=\n\n" + sshLine, ssh + " | EXERCISE"},
 		{"Subject: =?x-none?B?RVhFUkNJU0U=?=\n\n" + sshLine, "line 1 refused: mail"},
 		{mailHead + printable + "\n" + cut, ssh + " | unused 192.0.2.25"},
 		{"See below.\n" + printable + cut, ssh},
@@ -59,6 +60,9 @@ func TestSavedMails(t *testing.T) {
 			"03-14T09:26:53 A>B | TLP:RED"},
 		{inParts("mixed", "b", "Content-Type: message/rfc822\n\n"+printable+"\n"+cut) + at + "$C -> $D", ssh + " | 03-14T09:26:53 C>D"},
 		{strings.TrimSuffix(inParts("mixed", "b", "\n"+sshLine), "--b--\n"), "line 1 refused: mail"},
+		{inParts("mixed", "b", inParts("alternative", "b-1", "\n"+sshLine)), ssh},
+		{"Content-Type: text/plain; charset=koi8-r\nContent-Transfer-Encoding: x-uuencode\n\n" + sshLine, "line 1 refused: mail"},
+		{printable + "Content-Transfer-Encoding: 7bit\n\n" + cut, ssh},
 		{deep, "line 1 refused: parts"},
 		{inParts("mixed", "b", slices.Repeat([]string{"\nx"}, maxMailParts)...), "line 1 refused: parts"},
 	})

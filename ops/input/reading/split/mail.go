@@ -2,17 +2,15 @@ package split
 
 import (
 	"cmp"
-	"encoding/base64"
 	"errors"
 	"io"
 	"maps"
 	"mime"
 	"mime/multipart"
-	"mime/quotedprintable"
-	"net/textproto"
 	"slices"
 	"strings"
 
+	"github.com/emersion/go-message"
 	"golang.org/x/text/encoding/htmlindex"
 
 	"example.org/hotline/hotline"
@@ -24,7 +22,8 @@ import (
 )
 
 // This file turns the saved mails in a text into what a mail program shows. People paste a mail
-// with notes around it, or with only some of its head, so the head is searched for.
+// with notes around it, or with only some of its head, so the head is searched for. Libraries
+// decode what is found.
 
 // The limits for all mails of one text.
 const (
@@ -90,9 +89,9 @@ func (m *mailDecoder) text(text string, depth int) (string, *values.Problem) {
 	}
 	var out strings.Builder
 	for rest := text; rest != ""; {
-		header, shown, after := readHead(rest)
+		header, after := readHead(rest)
 		if !isMIME(header, len(rest) == len(text)) {
-			if len(header) == 0 {
+			if header.Len() == 0 {
 				if line, _, _ := strings.Cut(rest, "\n"); strings.HasPrefix(line, ">") && quotedHead().MatchString(line) {
 					before := text[:len(text)-len(rest)]
 					return m.unquoted(before, rest, depth)
@@ -110,7 +109,7 @@ func (m *mailDecoder) text(text string, depth int) (string, *values.Problem) {
 			body, rest = after[:at], "X-Mailbox: "+after[at:]
 			text = text[:len(text)-len(after)+at] + rest
 		}
-		decoded, wrong := m.entity(header, shown, body, depth)
+		decoded, wrong := m.entity(header, body, depth)
 		if wrong != nil {
 			wrong.Line = line
 			return "", wrong
@@ -128,14 +127,15 @@ func (m *mailDecoder) unquoted(before, rest string, depth int) (string, *values.
 	return m.text(quoteMarks().ReplaceAllString(before+rest, ""), depth+1)
 }
 
-// readHead returns the headers at the start of a text, their names in order, and what follows.
-// Unlike net/mail, it needs no empty line after them.
-func readHead(text string) (header textproto.MIMEHeader, names []string, rest string) {
+// readHead returns the headers at the start of a text, and what follows. Unlike message.Read, it
+// needs no empty line after them, and drops the no-break spaces of a text copied from a web page.
+func readHead(text string) (header message.Header, rest string) {
+	var fields [][2]string
 	for rest = text; ; {
 		line, after, _ := strings.Cut(rest, "\n")
 		found := headerLine().FindStringSubmatch(line)
 		if found == nil {
-			return header, names, rest
+			break
 		}
 		parts := []string{strings.TrimSpace(line[len(found[1])+1:])}
 		for rest = after; strings.HasPrefix(rest, " ") || strings.HasPrefix(rest, "\t"); rest = after {
@@ -144,21 +144,24 @@ func readHead(text string) (header textproto.MIMEHeader, names []string, rest st
 			}
 			parts = append(parts, strings.TrimSpace(line))
 		}
-		if header == nil {
-			header = textproto.MIMEHeader{}
-		}
-		header.Add(found[1], strings.Join(parts, " "))
-		names = append(names, textproto.CanonicalMIMEHeaderKey(found[1]))
+		fields = append(fields, [2]string{found[1], strings.Join(parts, " ")})
 	}
+	for _, f := range slices.Backward(fields) { // Add puts a field at the top.
+		header.Add(f[0], f[1])
+	}
+	return header, rest
 }
 
 // isMIME reports whether headers are those of an encoded mail. Content-Type alone may also be part
 // of an HTTP request in a log.
-func isMIME(h textproto.MIMEHeader, atStart bool) bool {
+func isMIME(h message.Header, atStart bool) bool {
 	return h.Get("Content-Transfer-Encoding")+h.Get("Mime-Version") != "" || strings.Contains(h.Get("Subject"), "=?") ||
 		h.Get("Content-Type") != "" && (atStart || h.Get("Subject")+h.Get("Received") != "")
 }
 
+// words knows the character sets of browsers, which read Outlook's "iso-8859-1" as Windows-1252.
+// message.CharsetReader stays unset: it holds for the whole program, and would also convert the
+// envelopes that travel in parts of type text.
 var words = mime.WordDecoder{CharsetReader: func(charset string, in io.Reader) (io.Reader, error) {
 	charset, _, _ = strings.Cut(charset, "*") // a language may follow
 	encoding, err := htmlindex.Get(charset)
@@ -169,12 +172,10 @@ var words = mime.WordDecoder{CharsetReader: func(charset string, in io.Reader) (
 }}
 
 // showHead returns decoded headers, one on each line and in a form that gives no row.
-func showHead(header textproto.MIMEHeader, names []string) (string, *values.Problem) {
+func showHead(header message.Header) (string, *values.Problem) {
 	var out strings.Builder
-	seen := map[string]int{}
-	for _, name := range names {
-		raw := header[name][seen[name]]
-		seen[name]++
+	for fields := header.Fields(); fields.Next(); {
+		name, raw := fields.Key(), fields.Value()
 		value, err := words.DecodeHeader(raw)
 		if err != nil {
 			value = raw
@@ -192,12 +193,12 @@ func showHead(header textproto.MIMEHeader, names []string) (string, *values.Prob
 }
 
 // entity returns the head and the content of a mail or of one of its parts.
-func (m *mailDecoder) entity(header textproto.MIMEHeader, names []string, body string, depth int) (string, *values.Problem) {
-	kind, params, err := mime.ParseMediaType(header.Get("Content-Type"))
+func (m *mailDecoder) entity(header message.Header, body string, depth int) (string, *values.Problem) {
+	kind, params, err := header.ContentType()
 	if err != nil {
-		kind, _, _ = strings.Cut(strings.ToLower(header.Get("Content-Type")), ";")
+		kind, _, _ = strings.Cut(strings.ToLower(kind), ";")
 	}
-	_, disposition, _ := mime.ParseMediaType(header.Get("Content-Disposition"))
+	_, disposition, _ := header.ContentDisposition()
 	name := cmp.Or(disposition["filename"], params["name"], kind, "text/plain")
 	if decoded, err := words.DecodeHeader(name); err == nil {
 		name = decoded
@@ -206,7 +207,7 @@ func (m *mailDecoder) entity(header textproto.MIMEHeader, names []string, body s
 	if m.parts++; m.parts > maxMailParts || depth > maxMailDepth {
 		return "", values.NewProblem(values.MailParts, name)
 	}
-	head, wrong := showHead(header, names)
+	head, wrong := showHead(header)
 	if wrong != nil {
 		return "", wrong
 	}
@@ -254,24 +255,29 @@ func decodeBody(transfer, charset, body string) (content []byte, after string, e
 		if !strings.Contains(body, "=3D") && plainField().MatchString(body) {
 			return nil, "", errors.New("decoded already")
 		}
-		content, err = io.ReadAll(quotedprintable.NewReader(strings.NewReader(body)))
 	case "base64":
 		encoded := base64Lines().FindString(body)
 		if after = body[len(encoded):]; strings.TrimSpace(after) != "" &&
 			(strings.TrimSpace(encoded) == "" || after[0] != '\n' && !strings.Contains(encoded, "=")) {
 			return nil, "", errors.New("not base64")
 		}
-		content, err = base64.StdEncoding.DecodeString(strings.Join(strings.Fields(encoded), ""))
-	default:
-		err = errors.New("unknown transfer encoding")
+		body = encoded
 	}
-	if err != nil || charset == "" || values.HasWord("utf-8 utf8 us-ascii utf-16", strings.ToLower(charset)) {
-		return content, after, err
+
+	// With a Content-Type, New would report a character set in place of an unknown encoding.
+	var header message.Header
+	header.Set("Content-Transfer-Encoding", transfer)
+	entity, err := message.New(header, strings.NewReader(body))
+	if err != nil {
+		return nil, "", err
 	}
-	in, err := words.CharsetReader(charset, strings.NewReader(string(content)))
-	if err == nil {
-		content, err = io.ReadAll(in)
+	in := entity.Body
+	if charset != "" && !values.HasWord("utf-8 utf8 us-ascii utf-16", strings.ToLower(charset)) {
+		if in, err = words.CharsetReader(charset, in); err != nil {
+			return nil, "", err
+		}
 	}
+	content, err = io.ReadAll(in)
 	return content, after, err
 }
 
@@ -285,6 +291,8 @@ func (m *mailDecoder) multipart(kind, boundary, body string, depth int) (string,
 	if boundary == "" || !opens || !closes {
 		return "", values.NewProblem(values.MailEncoding, kind)
 	}
+	// The reader of go-message sets no limit on a part's head, and takes an inner boundary such as
+	// "b-1" for the outer one, "b".
 	var parts []string
 	for reader := multipart.NewReader(strings.NewReader(body), boundary); ; {
 		part, err := reader.NextRawPart()
@@ -297,11 +305,7 @@ func (m *mailDecoder) multipart(kind, boundary, body string, depth int) (string,
 		if err != nil {
 			return "", values.NewProblem(values.MailEncoding, kind)
 		}
-		var names []string
-		for _, name := range slices.Sorted(maps.Keys(part.Header)) {
-			names = append(names, slices.Repeat([]string{name}, len(part.Header[name]))...)
-		}
-		text, wrong := m.entity(part.Header, names, string(raw), depth)
+		text, wrong := m.entity(message.HeaderFromMap(part.Header), string(raw), depth)
 		if wrong != nil {
 			return "", wrong
 		}
