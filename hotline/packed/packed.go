@@ -1,17 +1,19 @@
-// Package packed guards the readers of archives against files that cost far more work than their
-// size suggests. Callers still limit the bytes that they unpack. It also knows the litter that file
-// managers add to archives and folders.
+// Package packed opens gzip, ZIP and tar files that strangers have made, and guards against those
+// that cost far more work than their size suggests. It writes nothing.
+//
+// Start with [Walk], which yields the entries of a file once [FormatOf] has told its format. Each
+// caller gives its [Limits], counts the bytes that it unpacks, and words its own refusals.
+// [OpenZIP] serves those who need an archive as a file system. [IsLitter] knows the files that
+// macOS and Windows add to archives and folders.
 package packed
 
 import (
-	"archive/tar"
 	"archive/zip"
 	"bytes"
 	"encoding/binary"
 	"errors"
 	"io"
 	"slices"
-	"strings"
 )
 
 // ErrTooManyEntries means that the index of an archive is larger than its reader allows.
@@ -83,18 +85,4 @@ func refuseDeclaredEntries(r io.ReaderAt, maxEntries int) io.ReaderAt {
 		}
 		return n, err
 	})
-}
-
-// IsFile reports whether an entry of a tar archive is a file with content, sparse or not.
-func IsFile(h *tar.Header) bool { return h.Typeflag == tar.TypeReg || h.Typeflag == tar.TypeGNUSparse }
-
-// IsSparse reports whether an entry of a tar archive has holes. They read as zeros and take no room
-// in the archive, so a limit on the archive's bytes does not limit h.Size.
-func IsSparse(h *tar.Header) bool {
-	for key := range h.PAXRecords {
-		if strings.HasPrefix(key, "GNU.sparse.") {
-			return true
-		}
-	}
-	return h.Typeflag == tar.TypeGNUSparse
 }

@@ -71,9 +71,9 @@ func TestOverlappingFilesAreRefused(t *testing.T) {
 // Promise: a sparse file is known as one, although its type is that of a plain file.
 func TestSparseFileIsRecognised(t *testing.T) {
 	for want, b := range map[bool][]byte{true: hazard.SparseTar(1, 200<<30), false: hazard.Tar(1, tar.TypeReg)} {
-		h, err := tar.NewReader(bytes.NewReader(b)).Next()
-		if err != nil || !packed.IsFile(h) || packed.IsSparse(h) != want {
-			t.Errorf("%+v, %v: want sparse %v", h, err, want)
+		list, err := entriesOf(b, packed.Limits{})
+		if err != nil || len(list) != 1 || !list[0].IsFile || list[0].IsSparse != want {
+			t.Errorf("%+v, %v: want sparse %v", list, err, want)
 		}
 	}
 }

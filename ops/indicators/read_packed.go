@@ -1,9 +1,7 @@
 package indicators
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -74,15 +72,8 @@ func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 	case int64(len(data)) > u.left:
 		return errTooLarge
 	}
-	var open func(name string, data []byte, depth int) error
-	switch {
-	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
-		open = u.readGzip
-	case bytes.HasPrefix(data, []byte("PK\x03\x04")), bytes.HasPrefix(data, []byte("PK\x05\x06")):
-		open = u.readZip
-	case len(data) > 262 && string(data[257:262]) == "ustar" && bytes.IndexByte(data[:257], 0) >= 0:
-		open = u.readTar
-	default:
+	format := packed.FormatOf(data)
+	if !format.CanWalk() {
 		u.left -= int64(len(data))
 		if !u.keepsAll {
 			data = blankCarriageReturns(data)
@@ -98,7 +89,7 @@ func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 		// the limit and yield nothing.
 		u.left -= int64(len(data))
 	}
-	return open(name, data, depth+1)
+	return u.readArchive(name, data, format, depth+1)
 }
 
 // readAll reads one byte more than is left, at most. io.ReadAll needs more than twice the size of
@@ -137,59 +128,34 @@ func damagedArchiveError(err error) error {
 	return fmt.Errorf("the packed file cannot be opened (%w): unpack it first, or ask for it again", err)
 }
 
-func (u *unpacker) readGzip(name string, data []byte, depth int) error {
-	in, err := gzip.NewReader(bytes.NewReader(data))
-	if err != nil {
-		return damagedArchiveError(err)
-	}
-	if u.keepsAll {
-		name += " " + in.Name
-	}
-	return u.readOrUnpack(name, in, depth)
-}
-
-func (u *unpacker) readZip(_ string, data []byte, depth int) error {
-	archive, err := packed.OpenZIP(bytes.NewReader(data), int64(len(data)), maxPackedFiles-u.entries)
-	if errors.Is(err, packed.ErrTooManyEntries) {
-		return errTooManyFiles
-	} else if err != nil {
-		return damagedArchiveError(err)
-	}
-	for _, f := range archive.File {
-		if f.FileInfo().IsDir() {
-			continue
+// readArchive reads the files in one layer of packing.
+func (u *unpacker) readArchive(name string, data []byte, format packed.Format, depth int) error {
+	for e, err := range packed.Walk(bytes.NewReader(data), format, packed.Limits{ZIPEntries: maxPackedFiles - u.entries}) {
+		switch {
+		case errors.Is(err, packed.ErrTooManyEntries):
+			err = errTooManyFiles
+		case err != nil:
+			err = damagedArchiveError(err)
+		case format == packed.Gzip:
+			if u.keepsAll {
+				name += " " + e.Name
+			}
+			err = u.readOrUnpack(name, e.Content, depth)
+		case e.IsSparse && e.Size > u.left:
+			err = errTooLarge
+		case !e.IsFile:
+		case errors.Is(e.Err, packed.ErrPassword):
+			err = errors.New("the ZIP archive has a password: unpack it first")
+		case e.Err != nil:
+			err = damagedArchiveError(e.Err)
+		default:
+			err = u.readEntry(e.Name, e.Content, depth)
 		}
-		if f.Flags&1 != 0 {
-			return errors.New("the ZIP archive has a password: unpack it first")
-		}
-		in, err := f.Open()
 		if err != nil {
-			return damagedArchiveError(err)
-		}
-		if err := errors.Join(u.readEntry(f.Name, in, depth), in.Close()); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func (u *unpacker) readTar(_ string, data []byte, depth int) error {
-	archive := tar.NewReader(bytes.NewReader(data))
-	for {
-		h, err := archive.Next()
-		switch {
-		case errors.Is(err, io.EOF):
-			return nil
-		case err != nil:
-			return damagedArchiveError(err)
-		case packed.IsSparse(h) && h.Size > u.left:
-			return errTooLarge
-		case packed.IsFile(h):
-			if err := u.readEntry(h.Name, archive, depth); err != nil {
-				return err
-			}
-		}
-	}
 }
 
 // readEntry reads a file of an archive, unless it is an index of a MISP feed or litter.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/input/reading/values"
 )
 
@@ -242,8 +243,8 @@ func wellFormed(m, alert map[string]any) bool {
 // feed only if that looks like an archive.
 func readAnyBytes(t *testing.T, source string, feed []byte, territory *Prefixes, opt Options) {
 	t.Helper()
-	isPacked := bytes.HasPrefix(feed, []byte("\x1f\x8b")) || bytes.Contains(feed, []byte("ustar")) ||
-		isZIP(feed) || rejectUnsupportedArchive(feed) != nil
+	isPacked := packed.FormatOf(feed) != packed.Plain || bytes.Contains(feed, []byte("ustar")) ||
+		rejectUnsupportedArchive(feed) != nil
 	r, err := Read(source, bytes.NewReader(feed), territory, opt)
 	if err != nil && !isPacked {
 		t.Fatal(err)

@@ -1,12 +1,9 @@
 package sensor
 
 import (
-	"archive/tar"
-	"archive/zip"
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -17,7 +14,6 @@ import (
 
 	"example.org/hotline/hotline/packed"
 	"example.org/hotline/ops/input/reading/field"
-	"example.org/hotline/ops/input/reading/split"
 )
 
 const (
@@ -30,31 +26,20 @@ const (
 	// A record costs time however short it is, and a real one takes several bytes even packed.
 	// Beyond freeRecords, a file with more records than packed bytes is refused.
 	freeRecords = 200_000
-	// maxBufferedZIP limits a ZIP archive that is piped in or packed in another one. Its index is
-	// at its end, so it must be held in memory.
+	// maxBufferedZIP limits a ZIP archive that is piped in or packed in another one.
 	maxBufferedZIP = 32 << 20
 	maxPackedFiles = 10_000
 	maxNesting     = 3
 )
 
-// otherPackings lists the first bytes of formats that are refused, with the advice for each.
-var otherPackings = []struct{ magic, advice string }{
-	{"BZh", "the file is packed with bzip2: unpack it first"},
-	{"\xfd7zXZ\x00", "the file is packed with xz: unpack it first"},
-	{"\x28\xb5\x2f\xfd", "the file is packed with zstd: unpack it first"},
-	{"7z\xbc\xaf\x27\x1c", "the file is packed with 7-Zip: unpack it first"},
-	{"Rar!\x1a\x07", "the file is packed with RAR: unpack it first"},
-	{"\xd0\xcf\x11\xe0", workbookAdvice},
-}
-
 const workbookAdvice = "the file is a workbook or another office document: save it as CSV first"
 
 // rejectUnsupportedArchive returns an error if a file that starts with head needs another program.
 func rejectUnsupportedArchive(head []byte) error {
-	for _, p := range otherPackings {
-		if bytes.HasPrefix(head, []byte(p.magic)) {
-			return errors.New(p.advice)
-		}
+	if format := packed.FormatOf(head); format != packed.Plain && !format.CanWalk() {
+		return fmt.Errorf("the file is packed with %s: unpack it first", format)
+	} else if bytes.HasPrefix(head, []byte("\xd0\xcf\x11\xe0")) {
+		return errors.New(workbookAdvice)
 	}
 	return nil
 }
@@ -79,9 +64,9 @@ func (u *unpacker) forEachFile(r io.Reader) error {
 		name = filepath.Base(f.Name())
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
 			var head [4]byte
-			if n, _ := f.ReadAt(head[:], 0); isZIP(head[:n]) { // A read error recurs below.
+			if n, _ := f.ReadAt(head[:], 0); packed.FormatOf(head[:n]) == packed.ZIP { // A read error recurs below.
 				u.packed = info.Size()
-				return u.openZIP(f, info.Size(), 1)
+				return u.openArchive(name, io.NewSectionReader(f, 0, info.Size()), packed.ZIP, 1)
 			}
 		}
 	}
@@ -96,10 +81,6 @@ type readerFunc func(p []byte) (int, error)
 
 func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
 
-func isZIP(head []byte) bool {
-	return bytes.HasPrefix(head, []byte("PK\x03\x04")) || bytes.HasPrefix(head, []byte("PK\x05\x06"))
-}
-
 // openByMagic recognises a file by its first bytes. depth counts the layers of packing around it.
 func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 	if depth > maxNesting {
@@ -110,30 +91,9 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 	}
 	in := u.buffers[depth]
 	in.Reset(&stickyReader{in: r})
-	head, _ := in.Peek(512) // The next read returns the error again.
-	switch {
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		z, err := gzip.NewReader(in)
-		if err != nil {
-			return damagedArchiveError(err)
-		}
-		// A download's own name, such as "download.tmp", must not hide the type of a report.
-		if field.ShadowserverFileNamed(name).Report == "" || field.ShadowserverFileNamed(z.Name).Report != "" {
-			name = cmp.Or(z.Name, name)
-		}
-		return u.openByMagic(name, u.limitUnpackedSize(split.GzipMembers(z, in)), depth+1)
-	case isZIP(head):
-		data, err := io.ReadAll(io.LimitReader(in, maxBufferedZIP+1))
-		if err != nil {
-			return err
-		}
-		if len(data) > maxBufferedZIP {
-			return fmt.Errorf("a ZIP archive of more than %d MiB must be a file of its own: save it, and give its name",
-				maxBufferedZIP>>20)
-		}
-		return u.openZIP(bytes.NewReader(data), int64(len(data)), depth+1)
-	case len(head) > 262 && string(head[257:262]) == "ustar" && bytes.IndexByte(head[:257], 0) >= 0:
-		return u.openTar(in, depth+1)
+	head, _ := in.Peek(packed.HeadSize) // The next read returns the error again.
+	if format := packed.FormatOf(head); format.CanWalk() {
+		return u.openArchive(name, in, format, depth+1)
 	}
 	if err := rejectUnsupportedArchive(head); err != nil {
 		return err
@@ -169,89 +129,81 @@ func (u *unpacker) checkSize(unpacked int64) error {
 	return nil
 }
 
-func (u *unpacker) openZIP(r io.ReaderAt, size int64, depth int) error {
-	archive, err := packed.OpenZIP(r, size, maxPackedFiles-u.files)
-	if errors.Is(err, packed.ErrTooManyEntries) {
-		return errTooManyFiles
-	} else if err != nil {
-		return damagedArchiveError(err)
-	}
-	declared := u.unpacked
-	for _, f := range archive.File {
-		declared += int64(min(f.UncompressedSize64, maxUnpacked+1))
+// openArchive reads the files in one layer of packing.
+func (u *unpacker) openArchive(name string, in io.Reader, format packed.Format, depth int) error {
+	limits := packed.Limits{ZIPEntries: maxPackedFiles - u.files, ZIPBuffer: maxBufferedZIP, CheckZIP: u.newZIPCheck()}
+	for e, err := range packed.Walk(in, format, limits) {
 		switch {
-		case f.Flags&1 != 0:
-			return errors.New("the ZIP archive has a password: unpack it first")
-		case f.Method != zip.Store && f.Method != zip.Deflate:
-			return errors.New("the ZIP archive is packed with another method, as Windows does for large files: unpack it first")
-		case f.Name == "[Content_Types].xml" || f.Name == "META-INF/manifest.xml":
-			return errors.New(workbookAdvice)
+		case err != nil:
+			err = explainArchiveError(err)
+		case format == packed.Gzip:
+			err = u.openByMagic(nameInGzip(name, e.Name), u.limitUnpackedSize(e.Content), depth)
+		case format == packed.Tar:
+			err = u.openEntry(e, depth)
+		case !e.IsFile: // ZIPEntries has counted the folders.
+		case e.Err != nil:
+			err = damagedArchiveError(e.Err)
+		default:
+			e.Content = u.limitUnpackedSize(e.Content)
+			err = u.openEntry(e, depth)
 		}
-		if err := u.checkSize(declared); err != nil {
-			return err
-		}
-	}
-	for _, f := range archive.File {
-		if f.FileInfo().IsDir() {
-			continue
-		}
-		in, err := f.Open()
 		if err != nil {
-			return damagedArchiveError(err)
-		}
-		if err := errors.Join(u.openEntry(f.Name, u.limitUnpackedSize(in), depth), in.Close()); err != nil {
 			return err
 		}
 	}
-	return nil
+	if format != packed.Tar {
+		return nil
+	}
+	// A tar archive ends before the gzip stream around it. Read the rest, so that gzip verifies its
+	// checksum.
+	_, err := io.Copy(io.Discard, in)
+	return err
 }
 
-func (u *unpacker) openTar(in io.Reader, depth int) error {
-	for archive := tar.NewReader(in); ; {
-		h, err := archive.Next()
+// nameInGzip chooses between the name of a gzip file and the one in it. A download's own name, such
+// as "download.tmp", must not hide the type of a report.
+func nameInGzip(outer, inner string) string {
+	if field.ShadowserverFileNamed(outer).Report == "" || field.ShadowserverFileNamed(inner).Report != "" {
+		return cmp.Or(inner, outer)
+	}
+	return outer
+}
+
+// newZIPCheck returns the check for the index of one ZIP archive.
+func (u *unpacker) newZIPCheck() func(packed.Entry) error {
+	var declared int64
+	return func(e packed.Entry) error {
+		declared += min(e.Size, maxUnpacked+1)
 		switch {
-		case errors.Is(err, io.EOF):
-			// The tar archive ends before the gzip stream around it. Read the rest, so that gzip
-			// verifies its checksum.
-			_, err = io.Copy(io.Discard, in)
-			return err
-		case err != nil:
-			return damagedArchiveError(err)
-		case !packed.IsFile(h):
-			err = u.countEntry()
-		case !packed.IsSparse(h):
-			err = u.openEntry(h.Name, archive, depth)
-		default:
-			u.unpacked += min(h.Size, maxUnpacked+1)
-			if err = u.checkSize(u.unpacked); err == nil {
-				err = u.openEntry(h.Name, archive, depth)
-			}
+		case errors.Is(e.Err, packed.ErrPassword):
+			return errors.New("the ZIP archive has a password: unpack it first")
+		case errors.Is(e.Err, packed.ErrMethod):
+			return errors.New("the ZIP archive is packed with another method, as Windows does for large files: unpack it first")
+		case e.Name == "[Content_Types].xml" || e.Name == "META-INF/manifest.xml":
+			return errors.New(workbookAdvice)
 		}
-		if err != nil {
-			return err
-		}
+		return u.checkSize(u.unpacked + declared)
 	}
 }
 
 var errTooManyFiles = fmt.Errorf("the archive has more than %d files: split it", maxPackedFiles)
 
-func (u *unpacker) countEntry() error {
+// openEntry counts an entry of an archive, and reads it if it is a file that no file manager added.
+func (u *unpacker) openEntry(e packed.Entry, depth int) error {
+	if e.IsFile && e.IsSparse {
+		u.unpacked += min(e.Size, maxUnpacked+1)
+		if err := u.checkSize(u.unpacked); err != nil {
+			return err
+		}
+	}
 	if u.files++; u.files > maxPackedFiles {
 		return errTooManyFiles
 	}
-	return nil
-}
-
-// openEntry reads one file of an archive, unless a file manager has added it.
-func (u *unpacker) openEntry(name string, in io.Reader, depth int) error {
-	if err := u.countEntry(); err != nil {
-		return err
-	}
-	name = path.Base(strings.ReplaceAll(name, `\`, "/"))
-	if packed.IsLitter(name) {
+	name := path.Base(strings.ReplaceAll(e.Name, `\`, "/"))
+	if !e.IsFile || packed.IsLitter(name) {
 		return nil
 	}
-	if err := u.openByMagic(name, in, depth); err != nil {
+	if err := u.openByMagic(name, e.Content, depth); err != nil {
 		return fmt.Errorf("%q: %w", sanitizeForDisplay(name, maxShownName), err)
 	}
 	return nil
@@ -259,6 +211,19 @@ func (u *unpacker) openEntry(name string, in io.Reader, depth int) error {
 
 // maxShownName limits a file's name in a message, in bytes.
 const maxShownName = 60
+
+func explainArchiveError(err error) error {
+	switch {
+	case errors.Is(err, packed.ErrTooManyEntries):
+		return errTooManyFiles
+	case errors.Is(err, packed.ErrZIPBuffer):
+		return fmt.Errorf("a ZIP archive of more than %d MiB must be a file of its own: save it, and give its name",
+			maxBufferedZIP>>20)
+	case errors.As(err, new(*packed.DamageError)):
+		return damagedArchiveError(err)
+	}
+	return err
+}
 
 func damagedArchiveError(err error) error {
 	return fmt.Errorf("the packed file is damaged (%w): ask for it again", err)

@@ -3,7 +3,8 @@ package export
 import (
 	"errors"
 	"fmt"
-	"io"
+
+	"example.org/hotline/hotline/packed"
 )
 
 // What an archive may cost, together with the archives in it, follows from its size. A log is
@@ -87,8 +88,8 @@ func (a *allowance) takeFiles(n int64) error {
 }
 
 // takeInner counts an archive in the archive, and the folder into which it is unpacked.
-func (a *allowance) takeInner(format packing, size int64) error {
-	if format != tarred {
+func (a *allowance) takeInner(format packed.Format, size int64) error {
+	if format != packed.Tar {
 		a.innerBytes -= size
 	}
 	if a.innerBytes < 0 {
@@ -96,23 +97,4 @@ func (a *allowance) takeInner(format packing, size int64) error {
 			"of its size does: ask for it again", a.innerLimit>>20)
 	}
 	return a.takeFiles(1)
-}
-
-// headerCounter takes what is read of a tar archive from the allowance while inHeader is set.
-// archive/tar reads any number of extended headers before it returns an entry.
-type headerCounter struct {
-	io.Reader
-	allowance *allowance
-	inHeader  bool
-}
-
-func (c *headerCounter) Read(p []byte) (int, error) {
-	if c.allowance.headerBytes < 0 {
-		return 0, errTooManyHeaders
-	}
-	n, err := c.Reader.Read(p)
-	if c.inHeader {
-		c.allowance.headerBytes -= int64(n)
-	}
-	return n, err
 }

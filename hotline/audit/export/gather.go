@@ -213,19 +213,19 @@ func (s *search) addFile(name string, at place) error {
 	}
 	format := formatOf(f)
 	switch {
-	case format == split || format == notPacked && splitPart().MatchString(name):
+	case format == splitZIP || format == packed.Plain && splitPart().MatchString(name):
 		return UnusableErrorf(name, "", "is a part of a split archive: unpack it first, and take the parts out")
-	case format == notPacked && archiveName().MatchString(name):
+	case format == packed.Plain && archiveName().MatchString(name):
 		return UnusableErrorf(name, "", "is named like an archive, but is empty or damaged: ask for it again")
-	case format == notPacked && mailName().MatchString(name) && mayHaveAttachments(f):
+	case format == packed.Plain && mailName().MatchString(name) && mayHaveAttachments(f):
 		return UnusableErrorf(name, "", "is a mail with attachments: save them, and take the mail out")
-	case format == notPacked && mayProveFork(name, f):
+	case format == packed.Plain && mayProveFork(name, f):
 		s.forks = append(s.forks, forkFile{name: name})
 		return nil
-	case format == notPacked || at.depth > 0 && isOfficeDocument(name):
+	case format == packed.Plain || at.depth > 0 && isOfficeDocument(name):
 		s.Skipped = append(s.Skipped, name)
 		return nil
-	case format == otherwisePacked:
+	case !format.CanWalk():
 		return UnusableErrorf(name, "", "is packed in a form other than zip, tar and tar.gz: unpack it first")
 	case at.nesting >= maxNesting:
 		return UnusableErrorf(name, "", "is an archive within %d others: unpack it first", maxNesting)

@@ -1,9 +1,8 @@
 package export
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,35 +22,23 @@ const (
 	maxPathLength = 4096 // bytes
 )
 
-type packing uint8
+// splitZIP is the format of the first part of a split zip archive.
+const splitZIP packed.Format = "split ZIP"
 
-const (
-	notPacked packing = iota
-	zipped
-	tarred
-	gzipped
-	split // the first part of a split zip archive
-	otherwisePacked
-)
-
-// formatOf tells by the first bytes how a file is packed, because names get lost on the way.
-func formatOf(f io.ReaderAt) packing {
-	head := make([]byte, 512)
+// formatOf tells how a file is packed. An empty zip archive counts as plain, so that it is named or
+// refused and does not vanish. So do the formats in which nobody sends an export.
+func formatOf(f io.ReaderAt) packed.Format {
+	head := make([]byte, packed.HeadSize)
 	n, _ := f.ReadAt(head, 0) // a short file is no error, and any other returns in unpacking
 	begins := func(magic string) bool { return bytes.HasPrefix(head[:n], []byte(magic)) }
-	switch {
-	case begins("PK\x03\x04"):
-		return zipped
+	switch format := packed.FormatOf(head[:n]); {
 	case begins("PK\x07\x08"), begins("PK00PK"):
-		return split
-	case begins("\x1f\x8b"):
-		return gzipped
-	case string(head[257:262]) == "ustar":
-		return tarred
-	case begins("7z\xbc\xaf"), begins("Rar!\x1a"), begins("\xfd7zXZ"), begins("\x28\xb5\x2f\xfd"), begins("BZh9"):
-		return otherwisePacked
+		return splitZIP
+	case begins("PK\x05\x06"), format == packed.LZ4, format == packed.Lzip, format == packed.CAB:
+		return packed.Plain
+	default:
+		return format
 	}
-	return notPacked
 }
 
 // unpacker writes the entries of one archive into a directory.
@@ -62,83 +49,43 @@ type unpacker struct {
 	folders   map[string]bool // that it has made
 }
 
-func unpack(ctx context.Context, f *os.File, size int64, format packing, dir string, a *allowance) error {
+func unpack(ctx context.Context, f *os.File, size int64, format packed.Format, dir string, a *allowance) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
 	u := &unpacker{ctx, root, a, map[string]bool{".": true}}
-	switch format {
-	case zipped:
-		return u.unzip(f, size)
-	case gzipped:
-		z, err := gzip.NewReader(f)
-		if err != nil {
-			return damaged(err)
-		}
-		return u.untar(z)
-	}
-	return u.untar(f)
+	return u.walk(io.NewSectionReader(f, 0, size), format)
 }
 
-func damaged(err error) error {
-	if errors.Is(err, errTooManyHeaders) {
-		return err
-	}
-	return fmt.Errorf("cannot be unpacked (%w): ask for it again", err)
-}
-
-func (u *unpacker) unzip(f io.ReaderAt, size int64) error {
-	z, err := packed.OpenZIP(f, size, int(max(0, u.allowance.entries))) // write checks each path
-	if errors.Is(err, packed.ErrTooManyEntries) {
-		return errTooManyEntries
-	} else if err != nil {
-		return damaged(err)
-	}
-	for _, e := range z.File {
-		if e.Flags&1 != 0 {
-			return errors.New("is protected by a password: unpack it first")
+func (u *unpacker) walk(r io.Reader, format packed.Format) error {
+	limits := packed.Limits{ZIPEntries: int(max(0, u.allowance.entries)), TarHeaders: &u.allowance.headerBytes}
+	for e, err := range packed.Walk(r, format, limits) {
+		switch {
+		case errors.Is(err, packed.ErrTooManyEntries):
+			err = errTooManyEntries
+		case errors.Is(e.Err, packed.ErrPassword):
+			err = errors.New("is protected by a password: unpack it first")
+		case err != nil || e.Err != nil:
+			err = damaged(cmp.Or(err, e.Err))
+		case format == packed.Gzip:
+			err = u.walk(e.Content, packed.Tar)
+		default:
+			err = u.write(e.Name, e.Type, e.Size, e.Content)
 		}
-		content, err := e.Open()
 		if err != nil {
-			return damaged(err)
-		}
-		err = u.write(e.Name, e.Mode().Type(), int64(e.UncompressedSize64), content)
-		if err := errors.Join(err, content.Close()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (u *unpacker) untar(stream io.Reader) error {
-	counter := &headerCounter{Reader: stream, allowance: u.allowance}
-	for r := tar.NewReader(counter); ; {
-		counter.inHeader = true
-		h, err := r.Next()
-		counter.inHeader = false
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil && !errors.Is(err, tar.ErrInsecurePath) { // write checks each path
-			return damaged(err)
-		}
-		kind := fs.ModeIrregular
-		switch {
-		case packed.IsFile(h):
-			kind = 0
-		case h.Typeflag == tar.TypeDir, h.Typeflag == tar.TypeXGlobalHeader:
-			kind = fs.ModeDir
-		}
-		if err := u.write(h.Name, kind, h.Size, r); err != nil {
-			return err
-		}
-		// Otherwise Next would read the content of a skipped file, which is no header.
-		if _, err := io.Copy(io.Discard, r); err != nil {
-			return damaged(err)
-		}
+func damaged(err error) error {
+	if errors.Is(err, packed.ErrTarHeaders) {
+		return errTooManyHeaders
 	}
+	return fmt.Errorf("cannot be unpacked (%w): ask for it again", err)
 }
 
 // write writes one entry. Folders are made only for the files in them.

@@ -3,7 +3,6 @@ package split
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,8 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"example.org/hotline/hotline/packed"
 )
 
 // The limits of a log. The one on bytes holds both before and after unpacking.
@@ -27,12 +28,9 @@ var (
 	ErrDamaged      = errors.New("the packed file is damaged or incomplete: copy it again, or unpack it first")
 )
 
-// binaryStarts begin the files that people bring in place of a log: ZIP, gzip within gzip, xz,
-// zstd, bzip2, 7z, pcap in both byte orders, pcapng, nfcapd, Windows' event log and PDF.
-var binaryStarts = []string{"PK\x03\x04", gzipStart, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh9", "7z\xbc\xaf",
-	"\xd4\xc3\xb2\xa1", "\xa1\xb2\xc3\xd4", "\n\r\r\n", "\x0c\xa5", "ElfFile", "%PDF-"}
-
-const gzipStart = "\x1f\x8b"
+// binaryStarts begin the files, other than archives, that people bring in place of a log: pcap in
+// both byte orders, pcapng, nfcapd, Windows' event log and PDF.
+var binaryStarts = []string{"\xd4\xc3\xb2\xa1", "\xa1\xb2\xc3\xd4", "\n\r\r\n", "\x0c\xa5", "ElfFile", "%PDF-"}
 
 // Lines hands out the lines of a log, which may be packed with gzip, or be in UTF-16.
 type Lines struct {
@@ -67,16 +65,18 @@ func (l *limited) Read(p []byte) (n int, _ error) {
 func NewLines(from io.Reader) (*Lines, error) {
 	l := &Lines{file: &limited{from: from}, end: '\n'}
 	start := l.buffer(l.file)
-	if strings.HasPrefix(start, gzipStart) {
-		unpacked, err := gzip.NewReader(l.text)
+	if packed.FormatOf([]byte(start)) == packed.Gzip {
+		unpacked, err := packed.OpenGzip(l.text)
 		if err != nil {
 			return nil, l.explain(err)
 		}
-		start = l.buffer(&limited{from: GzipMembers(unpacked, l.text)})
+		start = l.buffer(&limited{from: unpacked.Content})
 	}
-	const tarMarkAt = 257
+	if packed.FormatOf([]byte(start)) != packed.Plain {
+		return nil, ErrNotText
+	}
 	for _, mark := range binaryStarts {
-		if strings.HasPrefix(start, mark) || strings.Index(start, "ustar") == tarMarkAt && start[tarMarkAt-1] == 0 {
+		if strings.HasPrefix(start, mark) {
 			return nil, ErrNotText
 		}
 	}
@@ -88,41 +88,6 @@ func NewLines(from io.Reader) (*Lines, error) {
 		l.end = '\r'
 	}
 	return l, nil
-}
-
-// GzipMembers reads all members of a gzip file, of which z has begun the first in packed. Like
-// gunzip, it ignores zeros after them, with which tapes and some downloads fill a block, and the
-// line break that some servers add.
-func GzipMembers(z *gzip.Reader, packed *bufio.Reader) io.Reader {
-	z.Multistream(false)
-	return gzipMembers{z, packed}
-}
-
-type gzipMembers struct {
-	z      *gzip.Reader
-	packed *bufio.Reader
-}
-
-func (g gzipMembers) Read(p []byte) (int, error) {
-	n, err := g.z.Read(p)
-	for n == 0 && errors.Is(err, io.EOF) {
-		var next byte
-		for err = nil; err == nil && (next == 0 || next == '\r' || next == '\n'); {
-			next, err = g.packed.ReadByte()
-		}
-		if err != nil {
-			return 0, err
-		}
-		if err = errors.Join(g.packed.UnreadByte(), g.z.Reset(g.packed)); err != nil {
-			return 0, err
-		}
-		g.z.Multistream(false)
-		n, err = g.z.Read(p)
-	}
-	if n > 0 && errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return n, err
 }
 
 // buffer makes a reader the source of the lines, and returns its first bytes.
