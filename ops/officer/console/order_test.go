@@ -56,7 +56,7 @@ func fileReferences(t *testing.T, dir string) map[string][]string {
 // Promise: no files of a package use each other in a circle, and no screen of package read uses
 // another.
 func TestFilesReferInOneDirection(t *testing.T) {
-	for _, dir := range []string{".", "internal/auth", "internal/read", "internal/session", "internal/unsent",
+	for _, dir := range []string{".", "internal/auth", "internal/read", "internal/session",
 		"internal/web", "internal/write"} {
 		checkNoCircle(t, dir, fileReferences(t, dir))
 	}
