@@ -16,6 +16,7 @@ require (
 	github.com/gaissmai/bart v0.32.2
 	github.com/go-json-experiment/json v1.27.2
 	github.com/go-webauthn/webauthn v0.18.2
+	github.com/gofrs/flock v0.13.2
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.7.3 // 1.8.0 wants a go-metrics that raft-wal 0.4.2 does not build with
 	github.com/hashicorp/raft-wal v0.4.2

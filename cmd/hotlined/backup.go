@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 	"os/signal"
@@ -15,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gofrs/flock"
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/crypto/keys"
@@ -139,16 +141,11 @@ func (r *backupRun) backUp(ctx context.Context, cfg *config.Config) (_ *node.Bac
 	if err := keys.MkdirAll(folder, 0o700); err != nil {
 		return nil, fmt.Errorf("%w: name another directory with --to", err)
 	}
-	lock, err := os.Open(folder)
+	lock, err := lockBackups(folder)
 	if err != nil {
 		return nil, err
 	}
-	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
-		return nil, fmt.Errorf("another backup is being written to %s: wait for it", folder)
-	} // Some network file systems have no locks. A backup matters more.
-	// A child between fork and exec shares the lock, so closing alone might not end it.
-	defer syscall.Flock(int(lock.Fd()), syscall.LOCK_UN)
+	defer lock.Unlock()
 	if o, ok := packaged.serviceUser(cfg); ok && os.Geteuid() == 0 && filepath.Clean(r.to) == packagedBackups {
 		// The timer could neither reuse nor remove root's files.
 		defer func() { err = errors.Join(err, chownFilesOwnedByRoot(packagedBackups, o)) }()
@@ -158,6 +155,22 @@ func (r *backupRun) backUp(ctx context.Context, cfg *config.Config) (_ *node.Bac
 			return streamFromRunningNode(ctx, cfg.Data, http.MethodPost, "/backup", bytes.NewReader(request))
 		}}
 	return job.Run(ctx)
+}
+
+// lockBackups keeps other backups out of a folder. Some network file systems have no locks. There
+// it succeeds without one, because a backup matters more.
+func lockBackups(folder string) (*flock.Flock, error) {
+	lock := flock.New(folder, flock.SetFlag(os.O_RDONLY))
+	locked, err := lock.TryLock()
+	if err == nil && !locked {
+		return nil, fmt.Errorf("another backup is being written to %s: wait for it", folder)
+	}
+
+	// EISDIR is also a refused lock: the library then tries to open the folder for writing.
+	if _, cannotOpen := errors.AsType[*fs.PathError](err); cannotOpen && !errors.Is(err, syscall.EISDIR) {
+		return nil, err
+	}
+	return lock, nil
 }
 
 func (r *backupRun) print(out io.Writer, cfg *config.Config, b *node.BackupInfo) error {

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/setup"
+	"example.org/hotline/testnet/hazard"
 )
 
 // agreeablePeople take the usual answer to each question of a ceremony.
@@ -114,6 +115,10 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	}
 	wantOutput(t, backup, exitOK, "the restore is tested")
 	wantOutput(t, backup+" --json", exitOK, `"node":"XA-1"`)
+	unlock, _ := hazard.TryFlock(t, "backups/XA-1")
+	wantOutput(t, backup, exitStopped, "another backup")
+	unlock()
+	wantOutput(t, backup, exitOK, "the restore is tested")
 	wantBackups(t, 2)
 	wantOutput(t, "ready --config XA/XA-1/hotlined.toml", exitStopped, "its backups lie on its own disk")
 	wantOutput(t, backup+" --to XA/party.toml", exitStopped, "not a directory")
@@ -181,4 +186,27 @@ func TestBackupsOfTwoConventions(t *testing.T) {
 	wantOutput(t, "--instrument cyber "+backup, exitUsage, "--instrument")
 	t.Chdir("../cyber")
 	wantBackups(t, 1)
+}
+
+// Promise: a backup keeps one of release 0.13 out of its folder, and none runs in a folder that
+// it cannot open for the lock.
+func TestBackupLockHoldsAcrossReleases(t *testing.T) {
+	folder := t.TempDir()
+	lock, err := lockBackups(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, locked := hazard.TryFlock(t, folder); locked {
+		t.Fatal("0.13 gets a folder that is locked")
+	}
+
+	if err := lock.Unlock(); err != nil {
+		t.Fatal(err)
+	}
+	if _, locked := hazard.TryFlock(t, folder); !locked {
+		t.Fatal("the folder stays locked")
+	}
+	if _, err := lockBackups(filepath.Join(folder, "missing")); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("a missing folder: %v", err)
+	}
 }

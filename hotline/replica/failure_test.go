@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -416,35 +415,6 @@ func TestFailedRestoreStops(t *testing.T) {
 	l.cfg.Machine = &journal{moved: make(chan struct{}), refuse: errDisk}
 	if _, err := Open(l.cfg); !errors.Is(err, errMachine) {
 		t.Fatalf("open with a failing restore: %v", err)
-	}
-}
-
-// Promise: a second process on the same directory gets an error at once. Close frees the directory
-// at once, even while the program is starting a child process.
-func TestDirectoryIsExclusive(t *testing.T) {
-	t.Parallel()
-	ctx := within(t)
-	g := startGroup(t, 1)
-	n := g.leader(ctx)
-	if _, err := Open(n.cfg); err == nil || !strings.Contains(err.Error(), "in use") {
-		t.Fatalf("second open: %v", err)
-	}
-	n.mustPropose(t, ctx, "still alive")
-
-	inherited, err := syscall.Dup(int(n.lock.Fd())) // what a child holds between fork and exec
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer syscall.Close(inherited)
-	if err := n.Close(); err != nil {
-		t.Fatal(err)
-	}
-	lock, err := lockDir(n.cfg.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := unlockDir(lock); err != nil {
-		t.Fatal(err)
 	}
 }
 

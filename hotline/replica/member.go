@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/gofrs/flock"
 	"github.com/hashicorp/raft"
 
 	"example.org/hotline/crypto/keys"
@@ -43,7 +44,7 @@ type Member struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // the member's goroutines
 
-	lock  *os.File
+	lock  *flock.Flock
 	disk  diskLog
 	tail  *lastIndexFile
 	mark  *appliedMark
@@ -467,7 +468,7 @@ func (m *Member) closeFiles() error {
 		err = errors.Join(err, m.tail.close())
 	}
 	if m.lock != nil {
-		err = errors.Join(err, unlockDir(m.lock))
+		err = errors.Join(err, m.lock.Unlock())
 	}
 	return err
 }

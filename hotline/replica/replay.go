@@ -17,7 +17,7 @@ func Replay(dir string, m Machine, log *slog.Logger) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, unlockDir(lock)) }()
+	defer func() { err = errors.Join(err, lock.Unlock()) }()
 
 	// A flipped bit can make bbolt read beyond its mapped file.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))

@@ -9,15 +9,14 @@ import (
 	"example.org/hotline/ops/officer/fault"
 )
 
-var errLocked = errors.New("locked")
-
 // lockFolder keeps other commands from working in dir until unlock is called or the process ends.
 func lockFolder(dir string, tell func(format string, args ...any)) (unlock func(), err error) {
-	unlock, err = tryLock(dir)
+	lock := newFolderLock(dir)
+	locked, err := lock.TryLock()
 	switch {
-	case err == nil:
-		return unlock, nil
-	case errors.Is(err, errLocked):
+	case locked:
+		return func() { _ = lock.Unlock() }, nil
+	case err == nil, isHeldOpen(err):
 		return nil, fault.Refuse(hotline.CodeBusy,
 			"finish it, or leave it with Ctrl-C: it may wait at a question in another terminal; then run this one again",
 			"another command is at work in the folder %s", dir)

@@ -34,6 +34,7 @@ var daemonModules = []string{
 	"github.com/go-json-experiment/json",
 	"github.com/gobwas/httphead",
 	"github.com/gobwas/ws",
+	"github.com/gofrs/flock",
 	"github.com/google/uuid",
 	"github.com/hashicorp/go-hclog",
 	"github.com/hashicorp/go-immutable-radix",

@@ -19,6 +19,8 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/gofrs/flock"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
@@ -113,15 +115,17 @@ func (b *Bridge) forEachTarget(f func(*target) error) error {
 	if err := os.MkdirAll(b.dir, 0o700); err != nil {
 		return err
 	}
-	lock, err := os.OpenFile(filepath.Join(b.dir, ".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+
+	lock := flock.New(filepath.Join(b.dir, ".lock"), flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	locked, err := lock.TryLock()
 	if err != nil {
-		return err
+		return fmt.Errorf("%s cannot be locked: %w", b.dir, err)
 	}
-	defer lock.Close()
-	if err := tryLock(lock); err != nil {
-		return fault.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s: %v", b.dir, err)
+	if !locked {
+		return fault.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s", b.dir)
 	}
-	defer unlock(lock)
+	defer lock.Unlock()
+
 	for _, t := range b.targets {
 		if t.Kind != kindFeed {
 			continue
