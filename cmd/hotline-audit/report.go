@@ -1,12 +1,9 @@
 package main
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -100,21 +97,15 @@ func languageList() string { return strings.Join(hotline.Strings(codebook.Langua
 
 // writeOutput writes to stdout if name is "-", and otherwise to a file with access for its owner
 // only. The file appears under its name only when it is complete.
-func writeOutput(stdout io.Writer, name string, write func(io.Writer) error) (err error) {
+func writeOutput(stdout io.Writer, name string, write func(io.Writer) error) error {
 	if name == "-" {
 		return write(stdout)
 	}
-	f, err := keys.CreatePrivate(filepath.Join(filepath.Dir(name), ".hotline-audit-"+rand.Text()))
-	if err != nil {
+
+	// A shared folder may refuse the sync, and a report that a power cut takes can be made again.
+	err := keys.ReplaceStream(name, 0o600, write)
+	if err != nil && !errors.Is(err, keys.ErrFolderNotSynced) {
 		return fmt.Errorf("report: %w", err)
 	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, os.Remove(f.Name()))
-		}
-	}()
-	if err := errors.Join(write(f), f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("report: %w", err)
-	}
-	return keys.Rename(f.Name(), name)
+	return nil
 }

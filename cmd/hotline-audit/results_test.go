@@ -71,7 +71,7 @@ func private(ts *testscript.TestScript, _ bool, args []string) {
 	if mode := info.Mode().Perm(); mode != 0o600 {
 		ts.Fatalf("%s has mode %o", args[0], mode)
 	}
-	left, err := filepath.Glob(filepath.Join(filepath.Dir(name), ".hotline-audit-*"))
+	left, err := filepath.Glob(filepath.Join(filepath.Dir(name), ".new-*"))
 	ts.Check(err)
 	if len(left) > 0 {
 		ts.Fatalf("left behind: %v", left)

@@ -2,6 +2,7 @@ package keys
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -37,6 +38,55 @@ func TestWrittenFileSurvivesAPowerCut(t *testing.T) {
 		}
 		disk.Restart(c.before)
 		disk.FailEachSync(func() func() error { return c.write })
+	}
+}
+
+// Promise: a stream that breaks off, or any sync that fails, leaves no temporary file. The error is
+// ErrFolderNotSynced exactly if the new file is in its place.
+func TestFailedReplaceSaysWhichFileStands(t *testing.T) {
+	t.Parallel()
+	disk := hazard.WatchDisk(t)
+	path := filepath.Join(disk.Dir, "file")
+	replace := func(end error) error {
+		err := ReplaceStream(path, 0o600, func(w io.Writer) error {
+			_, err := io.WriteString(w, "new")
+			return errors.Join(err, end)
+		})
+		want := "old"
+		if err == nil || errors.Is(err, ErrFolderNotSynced) {
+			want = "new"
+		}
+		if left := disk.Cut(hazard.Kill); len(left) != 1 || string(left["file"]) != want {
+			t.Errorf("the error %v leaves %q", err, left)
+		}
+		return err
+	}
+
+	disk.Restart(hazard.Image{"file": []byte("old")})
+	if err := replace(io.ErrUnexpectedEOF); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("a stream that breaks off: %v", err)
+	}
+	disk.FailEachSync(func() func() error { return func() error { return replace(nil) } })
+}
+
+// Promise: RemoveUnfinished removes what a kill during a write has left, and nothing else.
+func TestUnfinishedFilesAreRemoved(t *testing.T) {
+	t.Parallel()
+	disk := hazard.WatchDisk(t)
+	disk.Restart(hazard.Image{"file": []byte("old")})
+	var killed hazard.Image
+	err := ReplaceStream(filepath.Join(disk.Dir, "file"), 0o600, func(io.Writer) error {
+		killed = disk.Cut(hazard.Kill)
+		return nil
+	})
+	if err != nil || len(killed) != 2 {
+		t.Fatalf("a kill leaves %q, %v", killed, err)
+	}
+
+	disk.Restart(killed)
+	err = RemoveUnfinished(disk.Dir)
+	if left := disk.Cut(hazard.Kill); err != nil || len(left) != 1 || string(left["file"]) != "old" {
+		t.Errorf("afterwards there is %q, %v", left, err)
 	}
 }
 

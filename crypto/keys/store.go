@@ -18,36 +18,96 @@ func Create(path string, data []byte, mode fs.FileMode) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
-	return writeViaTempFile("create", path, data, mode, func(tmp string) error {
-		return linkOrCopyExclusive(tmp, path, data, mode)
+	return writeViaTempFile("create", path, mode, thenSync(writeBytes(data)), func(tmp string) error {
+		if err := linkOrCopyExclusive(tmp, path, data, mode); err != nil {
+			return err
+		}
+		return syncFolderOf(path)
 	})
 }
 
 // Replace is like Create, but atomically replaces an existing file.
 func Replace(path string, data []byte, mode fs.FileMode) error {
-	return writeViaTempFile("replace", path, data, mode, func(tmp string) error { return Rename(tmp, path) })
+	return ReplaceStream(path, mode, writeBytes(data))
 }
 
-// writeViaTempFile writes data to a temporary file next to path, and then calls install to move
+// ReplaceStream is like Replace, but write supplies the content. If it fails, the old file stays.
+func ReplaceStream(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	return writeViaTempFile("replace", path, mode, thenSync(write), func(tmp string) error {
+		if err := Rename(tmp, path); err != nil {
+			return err
+		}
+		return syncFolderOf(path)
+	})
+}
+
+// ReplaceUnsynced is like Replace, but does not wait for the disk. A power cut may leave the old
+// file, or an incomplete one.
+func ReplaceUnsynced(path string, data []byte, mode fs.FileMode) error {
+	write := func(f *os.File) error { return writeBytes(data)(f) }
+	return writeViaTempFile("replace", path, mode, write, func(tmp string) error { return Rename(tmp, path) })
+}
+
+// ErrFolderNotSynced means that a file is whole and in its place, but a power cut may undo that.
+var ErrFolderNotSynced = errors.New("the folder was not synced")
+
+func syncFolderOf(path string) error {
+	if err := SyncDir(filepath.Dir(path)); err != nil {
+		return fmt.Errorf("%w: %w", ErrFolderNotSynced, err)
+	}
+	return nil
+}
+
+func writeBytes(data []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	}
+}
+
+func thenSync(write func(io.Writer) error) func(*os.File) error {
+	return func(f *os.File) error {
+		if err := write(f); err != nil {
+			return err
+		}
+		return f.Sync()
+	}
+}
+
+// unfinishedPrefix begins the name of each file that is still being written.
+const unfinishedPrefix = ".new-"
+
+// writeViaTempFile has write fill a temporary file next to path, and then calls install to move
 // that file into place.
-func writeViaTempFile(verb, path string, data []byte, mode fs.FileMode, install func(tmp string) error) error {
-	f, err := createWithMode(tempName(filepath.Dir(path), ".new-"), mode)
+func writeViaTempFile(verb, path string, mode fs.FileMode, write func(*os.File) error,
+	install func(tmp string) error) error {
+	f, err := createWithMode(tempName(filepath.Dir(path), unfinishedPrefix), mode)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, path, err)
 	}
 	defer os.Remove(f.Name())
-	_, err = f.Write(data)
-	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
-	if err == nil {
-		err = install(f.Name())
+
+	// Undo the umask. A private file needs no chmod, which some sticks and shared folders refuse.
+	if mode != 0o600 {
+		err = f.Chmod(mode)
 	}
-	if err == nil {
-		err = SyncDir(filepath.Dir(path))
+	if err = errors.Join(err, write(f), f.Close()); err == nil {
+		err = install(f.Name())
 	}
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, path, err)
 	}
 	return nil
+}
+
+// RemoveUnfinished removes the temporary files that a killed process has left in dir. Nobody may be
+// writing there meanwhile.
+func RemoveUnfinished(dir string) error {
+	left, err := fs.Glob(os.DirFS(dir), unfinishedPrefix+"*")
+	for _, name := range left {
+		err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
+	}
+	return err
 }
 
 // linkOrCopyExclusive hard-links a finished temporary file to path, and fails if path exists. On a

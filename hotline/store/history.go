@@ -27,7 +27,7 @@ func (s *Store) beginHistoryFetch() error {
 		return nil
 	}
 	s.checked.Store(s.Size())
-	if err := s.checked.writeFile(true); err != nil {
+	if err := s.checked.saveDurably(); err != nil {
 		return err
 	}
 	s.behind, s.marked = true, true

@@ -225,7 +225,7 @@ func (x *index) flush() error {
 		return nil
 	}
 	slices.SortFunc(batch, compareRows)
-	s, err := writeSegment(x.dir, from, to, func(yield func(row, error) bool) {
+	s, err := writeSegment(x.dir, from, to, len(batch), func(yield func(row, error) bool) {
 		for _, r := range batch {
 			if !yield(r, nil) {
 				return
@@ -261,7 +261,7 @@ func (x *index) repairAndCompact() error {
 	if i < 0 {
 		return nil
 	}
-	s, err := writeSegment(x.dir, list[i].from, to, mergeSegmentRows(list[i:]))
+	s, err := writeMergedSegment(x.dir, list[i:])
 	if x.markIfDamaged(err) {
 		return x.repair()
 	}

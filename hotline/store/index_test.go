@@ -98,8 +98,8 @@ func TestIndexHasNoGapsAndSurvivesAKill(t *testing.T) {
 	}
 	// Simulate a kill during two merges: one has not removed its inputs, the other has not
 	// finished.
-	s, err := writeSegment(x.dir, 400, 700, mergeSegmentRows(x.segments[1:]))
-	must(t, err, s.file.Close(), os.WriteFile(filepath.Join(x.dir, "tmp-1"), []byte("half"), 0o600))
+	s, err := writeMergedSegment(x.dir, x.segments[1:])
+	must(t, err, s.file.Close(), os.WriteFile(filepath.Join(x.dir, ".new-1"), []byte("half"), 0o600))
 	must(t, os.WriteFile(filepath.Join(dir, "index.db"), nil, 0o600))
 	x = opened(t, dir, 1000)
 	holds(t, x, 700)

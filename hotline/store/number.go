@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -42,36 +41,12 @@ func openProgressCounter(path string) (n *Number, exists bool, err error) {
 
 // Save writes the number to its file. It must not be called concurrently. An error means that the
 // disk is failing, and the process must stop.
-func (n *Number) Save() error { return n.writeFile(false) }
+func (n *Number) Save() error { return keys.ReplaceUnsynced(n.path, n.encode(), 0o600) }
 
-func (n *Number) writeFile(durable bool) error {
-	return Replace(n.path, fmt.Appendf(nil, "%d\n", n.Load()), durable)
-}
+// saveDurably is like Save, but the number survives a power cut.
+func (n *Number) saveDurably() error { return keys.Replace(n.path, n.encode(), 0o600) }
 
-// Replace atomically replaces a file, by writing a temporary one and renaming it. If durable is
-// set, it also syncs, so that the new file survives a power cut.
-func Replace(path string, data []byte, durable bool) error {
-	tmp := path + ".tmp"
-	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err == nil {
-		_, err = f.Write(data)
-		if durable {
-			err = errors.Join(err, f.Sync())
-		}
-		err = errors.Join(err, f.Close())
-	}
-	if err == nil {
-		err = os.Rename(tmp, path)
-	}
-	if err != nil {
-		return fmt.Errorf("%s cannot be written: %w", filepath.Base(path),
-			errors.Join(err, ignoreNotExist(os.Remove(tmp))))
-	}
-	if durable {
-		return keys.SyncDir(filepath.Dir(path))
-	}
-	return nil
-}
+func (n *Number) encode() []byte { return fmt.Appendf(nil, "%d\n", n.Load()) }
 
 // ignoreNotExist returns nil if err says that a file does not exist, and otherwise err.
 func ignoreNotExist(err error) error {

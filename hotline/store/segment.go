@@ -175,27 +175,28 @@ func mergeSegmentRows(list []*segment) iter.Seq2[row, error] {
 	}
 }
 
-// writeSegment writes sorted rows to dir. The file appears whole and durable, or not at all.
-func writeSegment(dir string, from, to uint64, rows iter.Seq2[row, error]) (*segment, error) {
-	f, err := os.CreateTemp(dir, "tmp-")
-	if err != nil {
-		return nil, err
-	}
-	s := &segment{from: from, to: to, file: f}
-	if err = errors.Join(s.writeRows(rows), f.Close()); err == nil {
-		err = os.Rename(f.Name(), filepath.Join(dir, s.fileName()))
-	}
-	if err != nil {
-		return nil, errors.Join(err, os.Remove(f.Name()))
-	}
-	if err := keys.SyncDir(dir); err != nil {
+// writeSegment writes count sorted rows to dir. The file appears whole and durable, or not at all.
+func writeSegment(dir string, from, to uint64, count int, rows iter.Seq2[row, error]) (*segment, error) {
+	s := &segment{from: from, to: to, rows: count}
+	write := func(w io.Writer) error { return s.writeRows(w, rows) }
+	if err := keys.ReplaceStream(filepath.Join(dir, s.fileName()), 0o600, write); err != nil {
 		return nil, err
 	}
 	return openSegment(dir, s.fileName())
 }
 
-func (s *segment) writeRows(rows iter.Seq2[row, error]) error {
-	out := bufio.NewWriterSize(s.file, 1<<16)
+// writeMergedSegment writes the rows of adjacent segments to dir as one segment.
+func writeMergedSegment(dir string, list []*segment) (*segment, error) {
+	count := 0
+	for _, s := range list {
+		count += s.rows
+	}
+	return writeSegment(dir, list[0].from, list[len(list)-1].to, count, mergeSegmentRows(list))
+}
+
+func (s *segment) writeRows(w io.Writer, rows iter.Seq2[row, error]) error {
+	out := bufio.NewWriterSize(w, 1<<16)
+	written := 0
 	b := make([]byte, rowSize)
 	for r, err := range rows {
 		if err != nil {
@@ -203,13 +204,13 @@ func (s *segment) writeRows(rows iter.Seq2[row, error]) error {
 		}
 		copy(b, r.key[:])
 		binary.BigEndian.PutUint64(b[keySize:], r.at)
-		binary.BigEndian.PutUint32(b[rowData:], s.rowChecksum(s.rows, b))
+		binary.BigEndian.PutUint32(b[rowData:], s.rowChecksum(written, b))
 		if _, err := out.Write(b); err != nil {
 			return err
 		}
-		s.rows++
+		written++
 	}
-	return errors.Join(out.Flush(), s.file.Sync())
+	return out.Flush()
 }
 
 // removeSegments closes and removes segments that no reader uses any more.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"path/filepath"
 	"slices"
@@ -133,21 +134,24 @@ func TestUncheckedHistoryIsDroppedAfterAPowerCut(t *testing.T) {
 	}
 }
 
-// Promise: a durable Replace leaves the old file or the new one, and the new one once it returns.
-func TestReplacedFileSurvivesAPowerCut(t *testing.T) {
+// Promise: a number that is saved durably survives a power cut, and Save never waits for the disk.
+func TestOnlyADurableNumberIsSynced(t *testing.T) {
 	t.Parallel()
 	disk := hazard.WatchDisk(t)
-	replace := func() error { return Replace(filepath.Join(disk.Dir, "file"), []byte("new"), true) }
-	disk.Restart(hazard.Image{"file": []byte("old")})
-	for _, image := range disk.During(func() { must(t, replace()) }) {
-		if got := string(image["file"]); got != "old" && got != "new" {
-			t.Errorf("a power cut leaves %q", got)
-		}
+	path := filepath.Join(disk.Dir, "number")
+	n := OpenNumber(path)
+	n.Store(7)
+	must(t, n.saveDurably())
+	if got := disk.Cut(hazard.Luck{})["number"]; string(got) != "7\n" {
+		t.Errorf("a power cut leaves %q", got)
 	}
-	if got := disk.Cut(hazard.Luck{})["file"]; string(got) != "new" {
-		t.Errorf("a power cut after Replace leaves %q", got)
+
+	disk.BeforeSync(func(string) error { return errors.New("Save has synced") })
+	n.Store(8)
+	must(t, n.Save())
+	if got := OpenNumber(path).Load(); got != 8 {
+		t.Errorf("the file holds %d", got)
 	}
-	disk.FailEachSync(func() func() error { return replace })
 }
 
 // Promise: a flushed part of the index survives a power cut whole, and is not built again.

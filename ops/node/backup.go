@@ -12,10 +12,10 @@ import (
 	"slices"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/backups"
 	"example.org/hotline/ops/node/internal/board"
 	"example.org/hotline/ops/node/internal/pager"
@@ -220,7 +220,7 @@ func copyUnloggedState(fromDir, toDir string) error {
 			continue
 		}
 		if err == nil {
-			err = store.Replace(filepath.Join(toDir, name), raw, true)
+			err = keys.Replace(filepath.Join(toDir, name), raw, 0o600)
 		}
 		if err != nil {
 			return err

@@ -10,11 +10,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/endpoint"
@@ -117,7 +117,7 @@ func (n *Node) beginLogWrite() (end func()) {
 func (n *Node) writeTestFile() error {
 	n.delayWrite()
 	path := filepath.Join(n.cfg.Data, "disk-test")
-	if err := store.Replace(path, []byte("test\n"), true); err != nil {
+	if err := keys.Replace(path, []byte("test\n"), 0o600); err != nil {
 		return err
 	}
 	return os.Remove(path)

@@ -89,6 +89,26 @@ func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 	})
 }
 
+// Promise: files that crashes have left half-written do not pile up in the data directory.
+func TestStartRemovesUnfinishedFiles(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		p := w.parties["XA"]
+		p.stop(t, 0)
+		left := filepath.Join(p.cfgs[0].Data, ".new-1")
+		if err := os.WriteFile(left, []byte("half"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		p.nodes[0] = w.start(p.cfgs[0])
+		if _, err := os.Stat(left); !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("the file is still there: %v", err)
+		}
+	})
+}
+
 // Promise: even without the mark beside its keys, the only node of a party that starts before its
 // volume is mounted signs nothing, and first sends the technician to the volume. With the volume it
 // works again.

@@ -164,6 +164,11 @@ func (n *Node) openStoreAndKeys() (bootstrap bool, err error) {
 	if restart || err == nil { // a refused first start writes no file
 		err = errors.Join(err, openStore())
 	}
+	if err == nil { // the store holds the directory's lock, and nothing writes there yet
+		if err := keys.RemoveUnfinished(n.cfg.Data); err != nil {
+			n.log.Warn("a half-written file in the data directory cannot be removed", "why", err)
+		}
+	}
 	n.joins = markedToJoin || err == nil && n.cfg.Group.Join && n.store.Size() == 0
 	return bootstrap, err
 }

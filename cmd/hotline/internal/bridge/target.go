@@ -338,11 +338,7 @@ func makeDir(dir string, mode fs.FileMode) error {
 	if err := os.MkdirAll(dir, mode); err != nil {
 		return err
 	}
-	left, err := fs.Glob(os.DirFS(dir), ".new-*")
-	for _, name := range left {
-		err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
-	}
-	return err
+	return keys.RemoveUnfinished(dir)
 }
 
 // caseFileName returns the name of the file with a sink's state for a case.

@@ -35,7 +35,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/files"
-	"example.org/hotline/hotline/store"
 )
 
 // nameLayout has no colons, which FAT and Windows forbid.
@@ -58,7 +57,7 @@ type Kept struct {
 
 // MarkNotCurrent notes in a backup that its node could not vouch for it.
 func MarkNotCurrent(dir, why string) error {
-	return store.Replace(filepath.Join(dir, notCurrentFile), []byte(why+"\n"), true)
+	return keys.Replace(filepath.Join(dir, notCurrentFile), []byte(why+"\n"), 0o600)
 }
 
 // List returns the backups, oldest first. Age is judged by the log, because a clock that was wrong

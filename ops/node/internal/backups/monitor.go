@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/party/config"
 )
@@ -128,7 +128,7 @@ func (m *Monitor) change(edit func(*monitorState)) error {
 	if err != nil {
 		return err
 	}
-	return store.Replace(m.path, b, true)
+	return keys.Replace(m.path, b, 0o600)
 }
 
 func (m *Monitor) changeOrWarn(edit func(*monitorState)) {

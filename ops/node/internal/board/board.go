@@ -25,6 +25,7 @@ import (
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
@@ -323,7 +324,7 @@ func (b *Board) merge(other attention.Shared) {
 		b.Notify([]ledger.Effect{{Type: ledger.Stop, Peer: t.Peer, Time: t.At, Duty: hotline.DutyAwait,
 			Text: "taken by " + t.By}})
 	}
-	if err := store.Replace(filepath.Join(b.DataDir, SharedFile), b.Report(), true); err != nil {
+	if err := keys.Replace(filepath.Join(b.DataDir, SharedFile), b.Report(), 0o600); err != nil {
 		b.Log.Error("the list of taken items cannot be saved, so they may page again after a restart", "why", err)
 	}
 }

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/internal/keyring"
 )
@@ -106,7 +106,7 @@ func (v *Visitors) Run(ctx context.Context) {
 			return
 		}
 		attempted = text
-		if err := store.Replace(v.path, text, true); err != nil {
+		if err := keys.Replace(v.path, text, 0o600); err != nil {
 			v.Log.Warn("the times at which desks connected cannot be saved", "why", err)
 		}
 	}

@@ -15,10 +15,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/node/page"
@@ -238,7 +238,7 @@ func (b *AddressBook) Fetch(ctx context.Context) {
 }
 
 func (b *AddressBook) save(s settings) error {
-	return store.Replace(filepath.Join(b.Node.Data, config.AddressesFile), s.encode(), true)
+	return keys.Replace(filepath.Join(b.Node.Data, config.AddressesFile), s.encode(), 0o600)
 }
 
 // exchangeWith exchanges settings with these nodes, and returns a sentence for each that failed.

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/party/config"
 )
 
@@ -177,7 +177,7 @@ func GatherAddresses(data string, from []string) error {
 	if len(all) == 0 {
 		return nil
 	}
-	return store.Replace(filepath.Join(data, config.AddressesFile), all.encode(), true)
+	return keys.Replace(filepath.Join(data, config.AddressesFile), all.encode(), 0o600)
 }
 
 // SavedAddresses returns the officers as the node of this configuration pages them. The node need

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/page"
 )
 
@@ -61,7 +61,7 @@ func (pg *Pager) saveCertificate(test *page.Attempt) error {
 	if err != nil {
 		return err
 	}
-	return store.Replace(pg.certificateFile(test.Channel), b, true)
+	return keys.Replace(pg.certificateFile(test.Channel), b, 0o600)
 }
 
 // CertificatesEnd returns the value of ready.Node.CertificatesEnd.

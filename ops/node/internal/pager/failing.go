@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/node/page"
 )
@@ -220,7 +220,7 @@ func (pg *Pager) Save(ctx context.Context) {
 		if content == saved[file] {
 			return
 		}
-		if err := store.Replace(filepath.Join(pg.DataDir, file), []byte(content), true); err != nil {
+		if err := keys.Replace(filepath.Join(pg.DataDir, file), []byte(content), 0o600); err != nil {
 			pg.Log.Error("the state of the page channels cannot be saved", "file", file, "why", err)
 			return
 		}

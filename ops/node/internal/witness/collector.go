@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -106,7 +107,7 @@ func (co *Collector) saveCheckpointIfBetter(note []byte, size uint64, count, mis
 		return nil
 	}
 	co.note, co.size, co.count, co.held = note, size, count, false
-	return store.Replace(co.path, note, false)
+	return keys.ReplaceUnsynced(co.path, note, 0o600)
 }
 
 // Newest returns the newest cosigned checkpoint that this node has collected, or nil.

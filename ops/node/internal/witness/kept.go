@@ -10,11 +10,11 @@ import (
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/group"
 )
 
@@ -82,7 +82,7 @@ func (k *Kept) write() (changed bool) {
 	if bytes.Equal(note, k.written) {
 		return false
 	}
-	if err := store.Replace(k.path, note, true); err != nil {
+	if err := keys.Replace(k.path, note, 0o600); err != nil {
 		k.log.Warn("the checkpoint of the outside witnesses cannot be saved", "why", err)
 		return true
 	}
