@@ -57,7 +57,7 @@ func TestFileReadsTheSameHoweverItWasSaved(t *testing.T) {
 		"byte order mark":            "\ufeff" + clean,
 		"UTF-16, little end first":   wide(clean, binary.LittleEndian, true),
 		"UTF-16, big end first":      wide(clean, binary.BigEndian, true),
-		"UTF-16 without a mark":      wide(clean, binary.LittleEndian, false),
+		"UTF-16 from Notepad":        wide(strings.ReplaceAll(clean, "\n", "\r\n"), binary.LittleEndian, true),
 		"line ends of Windows":       strings.ReplaceAll(clean, "\n", "\r\n"),
 		"line ends of old Macs":      strings.ReplaceAll(clean, "\n", "\r"),
 		"a no-break space":           swap("wait =", "wait\u00a0="),
@@ -121,6 +121,8 @@ func TestAmbiguousValueIsRefusedWithItsLine(t *testing.T) {
 		"name = 'a'\nName = 'b'":             "line 2: Name stands on line 1 already: remove one",
 		"naem = 'a'":                         `line 1: unknown key "naem": remove it or correct its name`,
 		"\xff\xfe\x00\x00n\x00\x00\x00":      "line 1: the file is in UTF-32",
+		"n\x00=\x001\x00":                    "line 1: the file is in UTF-32, or in UTF-16 without a byte order mark: save",
+		"\x00n\x00=\x001":                    "line 1: the file is in UTF-32, or in UTF-16 without a byte order mark: save",
 		strings.Repeat("#", 1<<10) + "\nx=1": "line 1: the file is larger than 1024 bytes",
 	} {
 		_, err := strict.Read([]byte(text), 1<<10, new(notes))

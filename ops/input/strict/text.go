@@ -2,70 +2,44 @@ package strict
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	encodings "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// Text returns a text as UTF-8 with plain line ends and without a byte order mark. The error is
-// Faults, for a text in an unknown encoding.
+const saveAsUTF8 = "save the file again with the encoding UTF-8"
+
+// Text returns a text as UTF-8 with plain line ends and without a byte order mark. It reads UTF-8,
+// and UTF-16 with a byte order mark. For other encodings the error is Faults.
 func Text(fileContent []byte) (normalizedUTF8 []byte, err error) {
-	b, err := toUTF8(fileContent)
-	if err != nil {
-		return nil, err
+	b := bytes.TrimPrefix(fileContent, []byte("\ufeff"))
+	if !utf8.Valid(b) { // UTF-8 is not copied, because a report may have 64 MiB.
+		if b, _, err = transform.Bytes(encodings.BOMOverride(transform.Nop), fileContent); err != nil {
+			return nil, Faults{{1, fmt.Sprintf("%v: %s", err, saveAsUTF8)}}
+		}
+	}
+
+	// ASCII with zeros between its letters is valid UTF-8, in which a reader would find nothing.
+	if len(b) > 1 && (b[0] == 0) != (b[1] == 0) {
+		return nil, Faults{{1, "the file is in UTF-32, or in UTF-16 without a byte order mark: " + saveAsUTF8}}
 	}
 	if !utf8.Valid(b) {
 		at := 0
 		for r, n := utf8.DecodeRune(b); r != utf8.RuneError || n != 1; r, n = utf8.DecodeRune(b[at:]) {
 			at += n
 		}
-		return nil, Faults{{lineNumberAt(b, at),
-			fmt.Sprintf("the byte %#02x is no letter in UTF-8: save the file again with the encoding UTF-8", b[at])}}
+		return nil, Faults{{lineNumberAt(b, at), fmt.Sprintf("the byte %#02x is no letter in UTF-8: %s", b[at], saveAsUTF8)}}
 	}
+
 	if bytes.IndexByte(b, '\r') >= 0 {
 		b = bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
 		b = bytes.ReplaceAll(b, []byte("\r"), []byte("\n"))
 	}
 	return b, nil
-}
-
-// toUTF8 converts UTF-16 text to UTF-8, and removes any byte order mark.
-func toUTF8(b []byte) ([]byte, error) {
-	var order binary.ByteOrder
-	switch {
-	case bytes.HasPrefix(b, []byte("\xef\xbb\xbf")):
-		return b[3:], nil
-	case bytes.HasPrefix(b, []byte("\xff\xfe\x00\x00")), bytes.HasPrefix(b, []byte("\x00\x00\xfe\xff")):
-		return nil, Faults{{1, "the file is in UTF-32: save the file again with the encoding UTF-8"}}
-	case bytes.HasPrefix(b, []byte("\xff\xfe")):
-		b, order = b[2:], binary.LittleEndian
-	case bytes.HasPrefix(b, []byte("\xfe\xff")):
-		b, order = b[2:], binary.BigEndian
-	case len(b) > 3 && b[0] != 0 && b[1] == 0 && b[2] != 0 && b[3] == 0:
-		// A zero in every second byte is ASCII text in UTF-16 without a byte order mark.
-		order = binary.LittleEndian
-	case len(b) > 3 && b[0] == 0 && b[1] != 0 && b[2] == 0 && b[3] != 0:
-		order = binary.BigEndian
-	default:
-		return b, nil
-	}
-	if len(b)%2 != 0 {
-		return nil, Faults{{1, "the file is in UTF-16 and ends within a letter: save the file again with the encoding UTF-8"}}
-	}
-	text := make([]byte, 0, len(b)/2)
-	for ; len(b) > 0; b = b[2:] {
-		r := rune(order.Uint16(b))
-		if utf16.IsSurrogate(r) && len(b) >= 4 {
-			if pair := utf16.DecodeRune(r, rune(order.Uint16(b[2:]))); pair != utf8.RuneError {
-				r, b = pair, b[2:]
-			}
-		}
-		text = utf8.AppendRune(text, r) // Half of a pair becomes U+FFFD.
-	}
-	return text, nil
 }
 
 func lineNumberAt(b []byte, at int) int { return 1 + bytes.Count(b[:at], []byte("\n")) }

@@ -42,6 +42,10 @@ func (r *reader) readFile(data []byte, depth int) {
 }
 
 func asText(data []byte) (text string, isText bool) {
+	// An encoded command of PowerShell is UTF-16 without a byte order mark, and may hold a value.
+	if len(data) > 3 && data[0] != 0 && data[1] == 0 && data[3] == 0 {
+		data = append([]byte("\xff\xfe"), data...)
+	}
 	plain, err := strict.Text(data)
 	if err != nil || bytes.IndexByte(plain, 0) >= 0 { // valid UTF-8, but no text has it
 		return "", false
