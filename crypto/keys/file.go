@@ -149,8 +149,11 @@ func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase 
 	if err := checkKeyPurposeSyntax(purpose); err != nil {
 		return nil, err
 	}
-	passphrase = normalizePassphrase(passphrase)
-	if err := checkPassphrase(passphrase); err != nil {
+	passphrase, err := normalizePassphrase(passphrase)
+	if err == nil {
+		err = checkPassphrase(passphrase)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrPassphraseSource, err)
 	}
 	if err := cost.checkArgon2Limits(); err != nil {

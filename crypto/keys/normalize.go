@@ -2,39 +2,37 @@ package keys
 
 import (
 	"bytes"
-	"encoding/binary"
+	"errors"
 	"slices"
-	"unicode/utf16"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 	"golang.org/x/text/unicode/norm"
 )
 
-// normalizePassphrase normalises a passphrase, whatever editor or keyboard it came from: UTF-8 in
-// Unicode NFC, without a byte order mark or surrounding line endings. New key files are encrypted
-// with this form.
-func normalizePassphrase(pass []byte) []byte {
-	pass = bytes.TrimPrefix(pass, []byte("\xef\xbb\xbf"))
-	for mark, order := range map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian,
-		"\xfe\xff": binary.BigEndian} {
-		if rest, ok := bytes.CutPrefix(pass, []byte(mark)); ok {
-			var units []uint16
-			for ; len(rest) > 1; rest = rest[2:] {
-				units = append(units, order.Uint16(rest))
-			}
-			pass = []byte(string(utf16.Decode(units)))
-			break
-		}
+// normalizePassphrase returns the form with which new key files are encrypted, whatever editor or
+// keyboard the passphrase came from: UTF-8 in Unicode NFC. It refuses an unknown encoding, because
+// the same words would not open the key when they are typed.
+func normalizePassphrase(pass []byte) ([]byte, error) {
+	text := decodePassphrase(pass)
+	if !utf8.Valid(text) {
+		return nil, errors.New("the passphrase is not in UTF-8: save its file again with the encoding UTF-8, " +
+			"or set the terminal to UTF-8")
 	}
-	if pass = bytes.Trim(pass, "\r\n"); !utf8.Valid(pass) {
-		// assume that an editor saved the passphrase in Latin-1
-		letters := make([]rune, len(pass))
-		for i, b := range pass {
-			letters[i] = rune(b)
-		}
-		pass = []byte(string(letters))
+	return norm.NFC.Bytes(text), nil
+}
+
+// decodePassphrase converts UTF-16 with a byte order mark to UTF-8, and removes any such mark and
+// the surrounding line endings.
+func decodePassphrase(pass []byte) []byte {
+	pass = bytes.TrimPrefix(pass, []byte("\ufeff"))
+	if bytes.HasPrefix(pass, []byte("\xff\xfe")) || bytes.HasPrefix(pass, []byte("\xfe\xff")) {
+		// readSecretFile may have cut the last newline in half. The decoder returns no error.
+		pass, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), pass[:len(pass)-len(pass)%2])
 	}
-	return norm.NFC.Bytes(pass)
+	return bytes.Trim(pass, "\r\n")
 }
 
 // passphraseVariants returns the variants of a passphrase with which a key file may have been
@@ -42,7 +40,12 @@ func normalizePassphrase(pass []byte) []byte {
 // decomposed accents, without surrounding spaces, and as read from a file with Windows line
 // endings.
 func passphraseVariants(pass []byte) [][]byte {
-	plain := normalizePassphrase(pass)
+	plain := decodePassphrase(pass)
+	if !utf8.Valid(plain) { // Releases up to 0.13 took this for Latin-1.
+		plain, _ = charmap.ISO8859_1.NewDecoder().Bytes(plain) // each byte is a letter
+	}
+	plain = norm.NFC.Bytes(plain)
+
 	list := [][]byte{pass}
 	for _, form := range [][]byte{plain, norm.NFD.Bytes(plain), bytes.TrimSpace(plain),
 		append(slices.Clone(plain), '\r')} {

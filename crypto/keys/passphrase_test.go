@@ -105,13 +105,20 @@ func TestSameWordsOpenTheKey(t *testing.T) {
 	}
 	forms := []string{"caf\u00e9 noir", "caf\u00e9 noir\n", "caf\u00e9 noir\r\n", "\ufeffcaf\u00e9 noir\r\n",
 		"caf\u00e9 noir\n\n", "cafe\u0301 noir",
-		"caf\xe9 noir\r\n", "\xff\xfec\x00a\x00f\x00\xe9\x00 \x00n\x00o\x00i\x00r\x00"}
+		"\xff\xfec\x00a\x00f\x00\xe9\x00 \x00n\x00o\x00i\x00r\x00",
+		"\xff\xfec\x00a\x00f\x00\xe9\x00 \x00n\x00o\x00i\x00r\x00\r\x00\n\x00",
+		"\xfe\xff\x00c\x00a\x00f\x00\xe9\x00 \x00n\x00o\x00i\x00r\x00\r\x00\n"}
+	const latin1 = "caf\xe9 noir\r\n" // opens keys, but locks no new one
+	if _, err := key.Encrypt(PurposeOfficer, read(latin1), TestnetCost()); !errors.Is(err, ErrPassphraseSource) {
+		t.Errorf("a new key is locked with a guess at the encoding: %v", err)
+	}
+	opening := append([]string{latin1}, forms...)
 	for _, made := range forms {
 		file, err := key.Encrypt(PurposeOfficer, read(made), TestnetCost())
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, form := range forms {
+		for _, form := range opening {
 			if _, err := Decrypt(file, read(form)); err != nil {
 				t.Errorf("made with %q, %q: %v", made, form, err)
 			}
@@ -123,7 +130,7 @@ func TestSameWordsOpenTheKey(t *testing.T) {
 			t.Errorf("other words open the key: %v", err)
 		}
 	}
-	for _, old := range forms {
+	for _, old := range opening {
 		file := lockedAsBefore(t, key, read(old))
 		if _, err := Decrypt(file, read(old)); err != nil {
 			t.Errorf("an old key that was made with %q: %v", old, err)
