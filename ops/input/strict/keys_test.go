@@ -30,6 +30,7 @@ func TestWorkIsLimited(t *testing.T) {
 		{"values", "a = [" + many("1,", 4_000_000) + "]", "more than 1000000 values"},
 		{"unknown keys", numbered(5000, "k%d=1\n"), `line 20: unknown key "k19": remove it or correct its name; and 4980 more`},
 		{"unknown keys in a line", "row = [" + many(`{""=1},`, 5000) + "]", "and 4980 more"},
+		{"wrong values", "row = [" + many("1,", 400_000) + "]", "line 1: row is a number"},
 		{"typographic quotes", many("“\n", 1_000_000), "line 1: “ is a typographic"},
 		{"rewritten values", many("[[row]]\ncount = '1'\n", 9000), ""},
 	} {

@@ -110,14 +110,20 @@ func TestTimeIsTheSameInEveryZone(t *testing.T) {
 // right form.
 func TestAmbiguousValueIsRefusedWithItsLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"\nwait = 3600":                      "line 2: wait is the number 3600 without a unit: write it in quotes with its unit",
+		"\nwait = 3600":                      `line 2: "3600" is not a duration: write a number with its unit`,
 		"\nwait = \"3600\"":                  `line 2: "3600" is not a duration: write a number with its unit`,
 		"name = “XA”":                        "line 1: “ is a typographic quotation mark: write the straight mark \"",
 		"\n\nname = 'Z\xfcrich'":             "line 3: the byte 0xfc is no letter in UTF-8: save the file again with the encoding UTF-8",
 		"since = '01.02.2027'":               `line 1: since: "01.02.2027" is no time: write year, month and day first`,
-		"```toml\nname = 'a'":                "line 1: the line begins with `, and no key does",
+		"```toml\nname = 'a'":                "line 1: invalid character at start of key",
 		"count = 'many'":                     "line 1: count is a string, where a whole number is wanted",
-		"name = XA":                          "line 1: the value begins with X: write text in quotes",
+		"name = XA":                          `line 1: unexpected character U+0058 'X' at start of value: write a setting like key = "text"`,
+		"\nname = 7":                         "line 2: name is a number, where string is wanted: write it in quotes",
+		"\nwait = true":                      `line 2: "true" is not a duration`,
+		"\nrow = 'a'":                        "line 2: row is a string, where tables are wanted",
+		"row = [\n{},\n1,\n2]":               "line 3: row is a number, where a table is wanted",
+		"\nname.first = 'a'":                 `line 2: unknown key "name.first"`,
+		"count = '1.000'":                    "line 1: count is a string, where a whole number is wanted",
 		"name = 'a'\nName = 'b'":             "line 2: Name stands on line 1 already: remove one",
 		"naem = 'a'":                         `line 1: unknown key "naem": remove it or correct its name`,
 		"\xff\xfe\x00\x00n\x00\x00\x00":      "line 1: the file is in UTF-32",

@@ -3,7 +3,6 @@ package strict
 import (
 	"bytes"
 	"fmt"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -48,72 +47,4 @@ func lineNumberAt(b []byte, at int) int { return 1 + bytes.Count(b[:at], []byte(
 // TOML.
 func isUnusualSpace(r rune) bool {
 	return r > unicode.MaxASCII && unicode.IsSpace(r) || r == '\u200b' || r == '\u2060' || r == '\ufeff'
-}
-
-// quotes are the typographic quotation marks that editors and mail programs write for straight
-// ones.
-const quotes = "“”„‟«»‘’‚‛′″"
-
-// normalizeSpaces replaces unusual spaces outside strings and comments with ASCII spaces. A
-// typographic quotation mark there is an error.
-func normalizeSpaces(text []byte) ([]byte, error) {
-	if !bytes.ContainsFunc(text, func(r rune) bool { return isUnusualSpace(r) || strings.ContainsRune(quotes, r) }) {
-		return text, nil
-	}
-	var out bytes.Buffer
-	var faults Faults
-	lines := lineCounter{text: text}
-	for at := 0; at < len(text) && len(faults) < maxKeys; {
-		if n := stringOrCommentLen(text[at:]); n > 0 {
-			out.Write(text[at : at+n])
-			at += n
-			continue
-		}
-		r, n := utf8.DecodeRune(text[at:])
-		switch {
-		case isUnusualSpace(r):
-			out.WriteByte(' ')
-		case strings.ContainsRune(quotes, r):
-			if line := lines.lineAt(at); len(faults) == 0 || faults[len(faults)-1].Line != line {
-				faults = append(faults, Fault{line,
-					fmt.Sprintf("%c is a typographic quotation mark: write the straight mark \" instead", r)})
-			}
-		default:
-			out.Write(text[at : at+n])
-		}
-		at += n
-	}
-	if faults != nil {
-		return nil, faults
-	}
-	return out.Bytes(), nil
-}
-
-// stringOrCommentLen returns the length of the string or comment at the beginning of a TOML text, 0
-// if there is neither.
-func stringOrCommentLen(text []byte) int {
-	if text[0] == '#' {
-		if n := bytes.IndexByte(text, '\n'); n >= 0 {
-			return n
-		}
-		return len(text)
-	}
-	if text[0] != '"' && text[0] != '\'' {
-		return 0
-	}
-	mark := text[:1]
-	if len(text) >= 3 && text[1] == text[0] && text[2] == text[0] {
-		mark = text[:3]
-	}
-	for at := len(mark); at < len(text); at++ {
-		switch {
-		case text[at] == '\\' && text[0] == '"':
-			at++
-		case bytes.HasPrefix(text[at:], mark):
-			return at + len(mark)
-		case text[at] == '\n' && len(mark) == 1:
-			return at // the TOML decoder reports the missing quotation mark
-		}
-	}
-	return len(text)
 }

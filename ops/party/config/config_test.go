@@ -104,9 +104,9 @@ func TestUnknownKeysAreErrors(t *testing.T) {
 		"colour = \"red\"\n":              `line 1: unknown key "colour": remove it`,
 		"lisen = 1\n[log]\nlevle = \"\"":  `line 3: unknown key "log.levle": did you mean "log.level"?`,
 		"party = \"XA\"\nparty = \"XB\"":  "line 2: key party is already defined",
-		"party = XA":                      "line 1: the value begins with X: write text in quotes",
+		"party = XA":                      `'X' at start of value: write a setting like key = "text"`,
 		"[group]\nheartbeat = \"fast\"\n": `line 2: "fast" is not a duration: write a number with its unit`,
-		"[group]\nheartbeat = 500\n":      "line 2: group.heartbeat is the number 500 without a unit",
+		"[group]\nheartbeat = 500\n":      `line 2: "500" is not a duration: write a number with its unit`,
 		"[limits]\npeer_rate = \"many\"":  "line 2: limits.peer_rate is a string",
 	}
 	for text, want := range cases {

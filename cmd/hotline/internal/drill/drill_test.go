@@ -69,7 +69,7 @@ func TestScriptsAreStrict(t *testing.T) {
 	line := func(part string) int { return 1 + strings.Count(good[:strings.Index(good, part)], "\n") }
 	for _, c := range []struct{ old, now, want string }{
 		{`lead = "XA"`, `leed = "XA"`, `unknown key "leed"`},
-		{`lead = "XA"`, `lead = 7`, "lead is a integer"},
+		{`lead = "XA"`, `lead = 7`, "lead is a number"},
 		{`lead = "XA"`, `lead = "x"`, `lead "x" is no party code`},
 		{`with = ["XB"]`, `with = ["XA"]`, "XA is named twice"},
 		{`with = ["XB"]`, `with = []`, "with 1 to"},
