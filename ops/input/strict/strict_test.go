@@ -168,6 +168,15 @@ func TestValuesAreReadAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
+// Promise: a duration that an error suggests can be copied into the file.
+func TestFormattedDurationReadsBack(t *testing.T) {
+	for _, text := range []string{"0s", "500ms", "10s", "1m30s", "10m", "1h", "1h10m", "1h0m10s", "2160h", "-5h30m"} {
+		if d, err := strict.Duration(text); err != nil || strict.FormatDuration(d) != text {
+			t.Errorf("%s is written as %s (%v)", text, strict.FormatDuration(d), err)
+		}
+	}
+}
+
 // Promise: a shell reads a copied command with exactly the path that was meant.
 func TestShellReadsAValueBack(t *testing.T) {
 	words := []string{"/media/USB stick/[XA]", "it's", "", `$HOME "a" \ ; *`, "plain-1.pub"}

@@ -69,6 +69,19 @@ func Duration(text string) (time.Duration, error) {
 	return whole + d, nil
 }
 
+// FormatDuration writes a duration as a person would in a file: 1h30m, without the zero units that
+// time.Duration prints. [Duration] reads it back.
+func FormatDuration(d time.Duration) string {
+	s := d.String()
+	if strings.HasSuffix(s, "m0s") {
+		s = strings.TrimSuffix(s, "0s")
+	}
+	if strings.HasSuffix(s, "h0m") {
+		s = strings.TrimSuffix(s, "0m")
+	}
+	return s
+}
+
 // timeLayouts lists the accepted forms of a time. The first withOffset of them have an offset from
 // UTC.
 var timeLayouts = []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700",

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/party/instrument"
 )
@@ -120,28 +121,18 @@ func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...), about: p}
 }
 
-// formatTimeLimits formats a time limit for each precedence.
+// formatTimeLimits formats a time limit for each precedence, as the printed sheet does.
 func formatTimeLimits(label string, byPrecedence hotline.Durations) string {
+	english := codebook.Open(codebook.English)
+	length := func(ms int64) string { return english.Length(time.Duration(ms) * time.Millisecond) }
 	if byPrecedence[0] == byPrecedence[1] && byPrecedence[1] == byPrecedence[2] && byPrecedence[2] == byPrecedence[3] {
-		return fmt.Sprintf("%s %s.", label, formatDuration(byPrecedence[0]))
+		return fmt.Sprintf("%s %s.", label, length(byPrecedence[0]))
 	}
 	var parts []string
 	for i, ms := range byPrecedence {
-		parts = append(parts, hotline.Precedence(i+1).String()+" "+formatDuration(ms))
+		parts = append(parts, hotline.Precedence(i+1).String()+" "+length(ms))
 	}
 	return label + " " + strings.Join(parts, ", ") + "."
-}
-
-// formatDuration formats milliseconds as a short duration for people.
-func formatDuration(ms int64) string {
-	d := time.Duration(ms) * time.Millisecond
-	switch {
-	case d >= time.Hour && d%time.Hour == 0:
-		return fmt.Sprintf("%d h", d/time.Hour)
-	case d >= time.Minute && d%time.Minute == 0:
-		return fmt.Sprintf("%d min", d/time.Minute)
-	}
-	return fmt.Sprintf("%d s", d/time.Second)
 }
 
 // phoneNumberLines returns the card lines with a party's telephone numbers, in file order.

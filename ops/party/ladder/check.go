@@ -166,7 +166,7 @@ func (r *ladderReader) checkRota(i int) {
 		r.Fault(path+".overlap", "rota %s: overlap %q is to be whole minutes, as 15m", x.Name, x.Overlap)
 	} else if d > shortest {
 		r.Fault(path+".overlap", "rota %s: the overlap of %s is longer than a shift of %s", x.Name,
-			formatDuration(d), formatDuration(shortest))
+			strict.FormatDuration(d), strict.FormatDuration(shortest))
 	}
 	for j := range x.Covers {
 		r.checkSubstitution(x, fmt.Sprintf("%s.cover[%d]", path, j), &x.Covers[j])
@@ -290,16 +290,4 @@ func parseDuration(s string) (time.Duration, error) {
 		return 0, fmt.Errorf("%q is no length of time", s)
 	}
 	return d, nil
-}
-
-// formatDuration formats a duration without the zero units that time.Duration prints.
-func formatDuration(d time.Duration) string {
-	s := d.String()
-	if strings.HasSuffix(s, "m0s") {
-		s = s[:len(s)-2]
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = s[:len(s)-2]
-	}
-	return s
 }

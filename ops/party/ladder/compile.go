@@ -235,7 +235,7 @@ func (r *ladderReader) checkTermAgainstConvention(name string, t *timeLimitTable
 			r.Fault("term."+name+".duty", "the convention in force gives %s no term for %s", t.Duty, t.Precedence)
 		default:
 			r.Fault("term."+name+".is", "the convention in force gives %s %s for %s, not %s", t.Duty,
-				formatDuration(time.Duration(is)*time.Millisecond), t.Precedence, formatDuration(d))
+				strict.FormatDuration(time.Duration(is)*time.Millisecond), t.Precedence, strict.FormatDuration(d))
 		}
 	}
 }

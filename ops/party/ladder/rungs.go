@@ -195,13 +195,13 @@ func (s *rungList) parseRepeatInterval(rungIndex int) (permilleOfTimeLimit uint6
 		s.reportError(rungIndex, "repeat", "repeat %q is no length of time, as 60s", in.Repeat)
 	case d < hotline.MinRepeatPause:
 		s.reportError(rungIndex, "repeat", "repeat %s is shorter than %s: people could not answer between",
-			formatDuration(d), hotline.MinRepeatPause)
+			strict.FormatDuration(d), hotline.MinRepeatPause)
 	case s.term == 0:
 		s.reportMissingTimeLimit(rungIndex, "repeat")
 	case permille < hotline.MinRepeat || permille > hotline.MaxPermille:
 		s.reportError(rungIndex, "repeat",
 			"repeat %s is not between a hundredth of the term of %s and ten times as much",
-			formatDuration(d), formatDuration(s.term))
+			strict.FormatDuration(d), strict.FormatDuration(s.term))
 	default:
 		return uint64(permille)
 	}
@@ -232,12 +232,12 @@ func (s *rungList) checkRungAtDeadline(rungs []hotline.Rung) {
 		case d > s.term:
 			s.reportError(marked, "delay",
 				"the delays up to the deadline come to %s, longer than the term of %s that they serve",
-				formatDuration(d), formatDuration(s.term))
+				strict.FormatDuration(d), strict.FormatDuration(s.term))
 			return
 		case d < s.term:
 			s.reportError(marked, "delay",
 				"the delays up to the deadline come to %s, and the term that they serve is %s: %s are missing",
-				formatDuration(d), formatDuration(s.term), formatDuration(s.term-d))
+				strict.FormatDuration(d), strict.FormatDuration(s.term), strict.FormatDuration(s.term-d))
 			return
 		}
 	}
@@ -266,7 +266,7 @@ func (s *rungList) checkRepeats(rungs []hotline.Rung) {
 	for i := range rungs[:len(rungs)-1] {
 		if wait := rungs[i+1].Permille - rungs[i].Permille; rungs[i].Repeat >= wait {
 			s.reportError(i, "repeat", "it never repeats: the next rung follows after %s",
-				formatDuration(s.term*time.Duration(wait)/hotline.Deadline))
+				strict.FormatDuration(s.term*time.Duration(wait)/hotline.Deadline))
 		}
 	}
 }
