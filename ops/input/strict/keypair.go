@@ -1,5 +1,3 @@
-// Package strict reads a TLS certificate, its issuers and its key from PEM text that a person has
-// put together.
 package strict
 
 import (

@@ -9,6 +9,21 @@ import (
 	"go4.org/netipx"
 )
 
+// Network parses a network such as 198.51.100.0/24 or 2001:db8::/32. Host bits, or an IPv4 network
+// in IPv6 form, give an error that shows the right form.
+func Network(text string) (netip.Prefix, error) {
+	p, err := netip.ParsePrefix(strings.ReplaceAll(Bare(text), " ", ""))
+	switch {
+	case err != nil:
+		return p, fmt.Errorf("%q is not in CIDR notation: write it like 198.51.100.0/24", text)
+	case p.Addr().Is4In6():
+		return p, fmt.Errorf("%q is an IPv4 network in IPv6 clothes: write it in IPv4", text)
+	case p.Masked() != p:
+		return p, fmt.Errorf("%q has bits set behind its length: write %s", text, p.Masked())
+	}
+	return p, nil
+}
+
 // dashes turns the dashes that word processors substitute for a hyphen back into hyphens.
 var dashes = strings.NewReplacer("–", "-", "—", "-", "‐", "-", "‑", "-", "−", "-")
 

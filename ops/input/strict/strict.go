@@ -1,10 +1,13 @@
-// Package strict parses hand-written TOML files and single values. Each error gives its line and
-// the expected form. Untidy but unambiguous input is accepted: other encodings, line endings,
-// spaces and letter case.
+// Package strict reads what people write by hand: TOML files, and single values such as those of
+// command line options. Untidy but unambiguous input reads like clean input. Anything else is
+// refused with its line and the expected form.
 //
-// [Read] decodes a file into a struct. The returned [File] knows the line of each key, so callers
-// can add their own errors with [File.Fault]. [Duration], [Time], [ID], [Party] and [Network] parse
-// single values, including command line options. [Shell] quotes a value for a command.
+// Start with [Read], which decodes a file into a struct. It first passes the text through [Text],
+// toml_scan.go and toml_walk.go. The returned [File] knows the line of each key, so callers can add
+// their own errors with [File.Fault].
+//
+// [Duration], [Time], [ID], [Party], [Networks] and [KeyPair] read single values.
+// [FormatDuration] and [Shell] write values that a person may copy.
 package strict
 
 import (

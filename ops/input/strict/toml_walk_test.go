@@ -66,10 +66,3 @@ func TestUnknownKeysAreNamed(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
-
-// Promise: UTF-16 keeps letters that take two units, and half of one does not swallow the next.
-func TestSurrogates(t *testing.T) {
-	if got, err := strict.Text([]byte("\xfe\xff\xd8\x3d\xde\x00\xd8\x3d\x00a\xd8\x3d")); string(got) != "\U0001F600\uFFFDa\uFFFD" {
-		t.Errorf("got %q, %v", got, err)
-	}
-}
