@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strconv"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2/unstable"
@@ -109,6 +110,10 @@ func (w *walker) enter(s scope, e *unstable.Node) scope {
 			w.refuse(s, "the file has more than %d keys: shorten it", maxKeys)
 		case s.t != nil:
 			s.t, known = w.fields.typeOfKey(s.t, key)
+			if e.Kind != unstable.KeyValue && known && s.t != nil && s.t.Kind() == reflect.Slice {
+				// The decoder would begin the list anew at each other spelling of its name.
+				w.replace(keys.Node(), strconv.Quote(strings.ToLower(key)))
+			}
 		}
 
 		if e.Kind == unstable.KeyValue {

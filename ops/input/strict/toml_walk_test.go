@@ -66,3 +66,19 @@ func TestUnknownKeysAreNamed(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// Promise: no table of a list is lost because its name has a capital letter.
+func TestTablesOfAListAreReadInAnyCase(t *testing.T) {
+	var into struct {
+		Pages []struct {
+			Name string `toml:"name"`
+		} `toml:"page"`
+	}
+	text := "[[page]]\nname = 'a'\n[[Page]]\nname = 'b'\n[[ \"PAGE\" ]]\nname = 'c'\n[[page]]\nname = 'd'\n"
+	if _, err := strict.Read([]byte(text), 1<<10, &into); err != nil {
+		t.Fatal(err)
+	}
+	if got := fmt.Sprint(into.Pages); got != "[{a} {b} {c} {d}]" {
+		t.Errorf("read %s", got)
+	}
+}
