@@ -2,8 +2,10 @@ package keys
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"slices"
+	"unicode/utf16"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
@@ -48,10 +50,23 @@ func passphraseVariants(pass []byte) [][]byte {
 
 	list := [][]byte{pass}
 	for _, form := range [][]byte{plain, norm.NFD.Bytes(plain), bytes.TrimSpace(plain),
-		append(slices.Clone(plain), '\r')} {
+		append(slices.Clone(plain), '\r'), unitByUnit(pass)} {
 		if !slices.ContainsFunc(list, func(x []byte) bool { return bytes.Equal(x, form) }) {
 			list = append(list, form)
 		}
 	}
 	return list
+}
+
+// unitByUnit returns the form that releases up to 0.13 gave to UTF-16, and other bytes unchanged.
+// It differs from the usual form only for broken surrogates, which a file of random bytes may have.
+func unitByUnit(pass []byte) []byte {
+	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
+		marked := bytes.TrimPrefix(pass, []byte("\ufeff"))
+		units := make([]uint16, len(marked)/2)
+		if _, err := binary.Decode(marked, order, units); err == nil && len(units) > 0 && units[0] == 0xfeff {
+			return norm.NFC.Bytes(bytes.Trim([]byte(string(utf16.Decode(units[1:]))), "\r\n"))
+		}
+	}
+	return pass
 }

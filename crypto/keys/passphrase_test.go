@@ -182,3 +182,12 @@ func TestSecretRefused(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a key opens that 0.13 has locked with random bytes which begin like UTF-16.
+func TestKeyLockedWithBrokenUTF16Opens(t *testing.T) {
+	const random, asOf013 = "\xff\xfea\x00\x01\xdc\x02\xdcb\x00", "a\ufffd\ufffdb"
+	file := lockedAsBefore(t, mustKey(t, algorithms[0], 1), []byte(asOf013))
+	if _, err := Decrypt(file, []byte(random)); err != nil {
+		t.Error(err)
+	}
+}
