@@ -84,7 +84,7 @@ func commandsBySection(book string) map[string][]string {
 
 // playedCommands returns the command line of each call of runbookCommand in package lifetime.
 func playedCommands(t *testing.T) (lines []string) {
-	files, err := filepath.Glob("internal/lifetime/*.go")
+	files, err := filepath.Glob("lifetime/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
