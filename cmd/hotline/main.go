@@ -27,6 +27,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -43,6 +44,7 @@ import (
 
 func main() {
 	a := cli.NewApp(os.Stdin, os.Stdout, os.Stderr)
+	a.LimitMemory = debug.SetMemoryLimit
 	os.Exit(execute(a, newRootCmdOf(a), os.Args[1:]))
 }
 

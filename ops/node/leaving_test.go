@@ -138,6 +138,7 @@ func TestWhoWillLeaveIsNotReady(t *testing.T) {
 // Promise: once the overlap is over, a party that has left is not paged for what it can no longer
 // sign.
 func TestPartyThatHasLeftIsNotPagedForItsDuties(t *testing.T) {
+	quick.Omit(t, "runs three parties for two virtual hours")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w, pages := startWithPagesAtXA(t)

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -118,9 +119,25 @@ func repositoryRoot(t *testing.T) string {
 	return root
 }
 
-// loadRepository reads the files that git tracks, or every file outside of git, as in a source
-// archive.
+// loaded is the repository that all tests share. None changes it.
+var loaded struct {
+	sync.Mutex
+	*repository
+}
+
 func loadRepository(t *testing.T) *repository {
+	t.Helper()
+	loaded.Lock()
+	defer loaded.Unlock()
+	if loaded.repository == nil {
+		loaded.repository = readRepository(t)
+	}
+	return loaded.repository
+}
+
+// readRepository reads the files that git tracks, or every file outside of git, as in a source
+// archive.
+func readRepository(t *testing.T) *repository {
 	t.Helper()
 	root := repositoryRoot(t)
 	names, err := trackedFiles(root)
@@ -293,6 +310,9 @@ func checkCitations(r *repository) []string {
 	var breaches []string
 	for _, f := range r.files {
 		for i, line := range strings.Split(string(f.text), "\n") {
+			if !strings.Contains(line, "§") { // much quicker than the pattern
+				continue
+			}
 			for _, match := range citation.FindAllStringSubmatch(line, -1) {
 				if !sections[match[1]] {
 					breaches = append(breaches,

@@ -9,11 +9,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: no value that we have only under RED or AMBER+STRICT leaves wider, through any act: not
 // under a wider label, and not to a third party. A value under a wider label is held back by none.
 func TestValuesKeepTheirLabels(t *testing.T) {
+	quick.Omit(t, "plays a story among several parties")
 	t.Parallel()
 	playStories(t, func(s *stage) {
 		l := &labelStory{stage: s, attached: map[hotline.ID]*mark{}}

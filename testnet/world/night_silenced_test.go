@@ -14,12 +14,14 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: no statement of another party keeps our warning from a person. A script's warning leaves,
 // or its detection pages somebody. What our sensor or our log shows stays ours, whatever label
 // another party gives it.
 func TestNoPartySilencesAWarning(t *testing.T) {
+	quick.Omit(t, "plays a story among several parties")
 	t.Parallel()
 	playStories(t, func(s *stage) {
 		for _, name := range shuffled(s.World, claims) {

@@ -39,6 +39,9 @@ type App struct {
 	Allowed    addressList // see AllowFlag
 	Despite    []string    // the codes of the doubts to pass; see DespiteCodes
 
+	// LimitMemory is debug.SetMemoryLimit, or nil where several commands share one process.
+	LimitMemory func(limit int64) (previous int64)
+
 	Dialer  desk.Dialer
 	Brought [][]byte // documents being imported, for officer.Options.Brought
 	// Opened is a session that commands use instead of opening their own, or nil.

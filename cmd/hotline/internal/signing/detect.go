@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -203,7 +202,9 @@ func readSensorFile(s *cli.Session, path string, flags *sensorFileFlags) (sensor
 	if flags.from == sensor.SourceSTIX || flags.from == sensor.SourceMISP {
 		target = reportMemoryTarget
 	}
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(target))
+	if s.LimitMemory != nil {
+		defer s.LimitMemory(s.LimitMemory(target))
+	}
 	return sensor.Read(flags.from, in, territory, flags.opt)
 }
 

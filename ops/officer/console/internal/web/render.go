@@ -38,13 +38,21 @@ func execute[T any](set *template.Template, name string, data T) (template.HTML,
 	return template.HTML(b.String()), err
 }
 
-// templatesIn returns all templates in the words of a book. They are parsed on first use, because
-// an officer needs one language and parsing all six would delay the start.
+// templatesIn returns all templates in the words of a book. They are made on first use, because
+// an officer needs one language and making all six would delay the start.
 func (s *Site) templatesIn(b *codebook.Book) *template.Template {
-	parse := sync.OnceValue(func() *template.Template { return template.Must(parseTemplates(s.templateFuncs(b))) })
+	parse := sync.OnceValue(func() *template.Template {
+		return template.Must(parsedTemplates().Clone()).Funcs(s.templateFuncs(b))
+	})
 	stored, _ := s.templates.LoadOrStore(b.Language(), parse)
 	return stored.(func() *template.Template)()
 }
+
+// parsedTemplates is the set from which each language is copied. It is never executed, and the
+// parser needs only the names of its functions.
+var parsedTemplates = sync.OnceValue(func() *template.Template {
+	return template.Must(parseTemplates(new(Site).templateFuncs(nil)))
+})
 
 // parseTemplates parses the layout, the views and the parts. Each file is a template under its own
 // name, and may define further ones.
