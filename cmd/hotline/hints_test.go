@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,8 +43,6 @@ var byHand = map[string]bool{
 	"name the directory, mail or archive that holds them":                          true, "its PIN comes from passphrase in ID": true,
 	"run hotlined recover on the node: it prints the next step": true,
 	"update hotlined on the nodes of your group":                true, "see ID --help": true,
-	"without --min-count, the command shows the counts": true, "the drafter gives it with --server": true,
-	"run the command without that answer, and give the --lines that it then shows": true,
 	"make the report without notes":                                true,
 	"read the notes of the case before you write this one again":   true,
 	"ask an operator, releaser, liaison or authority":              true,
@@ -113,6 +112,10 @@ func commandsIn(root *cobra.Command, text string) (lines []string) {
 	return lines
 }
 
+// ownHints lists the packages below ops/officer whose hints name a file, a field of a form or an
+// option of the running command, and so no other command.
+var ownHints = []string{"board", "card", "console", "flood"}
+
 // nextMoves returns every text that the sources of the commands and of package officer print as a
 // hint, each with its file or table.
 func nextMoves(t *testing.T) map[string]string {
@@ -128,7 +131,7 @@ func nextMoves(t *testing.T) map[string]string {
 		texts := map[string]string{} // constants of the package
 		parsed := map[string]*ast.File{}
 		for _, name := range files {
-			if strings.HasSuffix(name, "_test.go") {
+			if strings.HasSuffix(name, "_test.go") || slices.Contains(ownHints, filepath.Base(filepath.Dir(name))) {
 				continue
 			}
 			f, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
@@ -178,9 +181,7 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 		name := ""
 		switch f := n.Fun.(type) {
 		case *ast.Ident:
-			if f.Name != "add" { // only the archive's method of that name takes a hint
-				name = f.Name
-			}
+			name = f.Name
 		case *ast.SelectorExpr:
 			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "fault" || of.Name == "a") {
 				// a is the archive

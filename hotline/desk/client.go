@@ -66,7 +66,6 @@ func Connect(ctx context.Context, key keys.Signer, nodes []Node) (*Client, error
 	return Dialer{}.Connect(ctx, key, nodes)
 }
 
-
 // Dialer holds the options of a Client. Every Client tries UDP first, and TCP shortly after.
 type Dialer struct {
 	// Proxy, if set, is an HTTP proxy that is tried last. The URL must have a port, and may have a

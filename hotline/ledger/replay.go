@@ -89,7 +89,6 @@ func (r *Replay) skip(index uint64) error {
 	return nil
 }
 
-
 // Feed replays the entry at index, which hotline.DecodeEntry has decoded. It first calls verify
 // with the command that caused the entry. verify may be nil for derived entries.
 func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {

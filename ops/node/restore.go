@@ -29,7 +29,6 @@ import (
 	"example.org/hotline/ops/party/recovery"
 )
 
-
 // Restore makes a node's data directory from the backup in dir, or from the newest if dir is a
 // folder of backups, and says which it took. It starts no node. It verifies the whole backup before
 // it writes there, and an error names the bad file. The data directory must be absent or empty. If

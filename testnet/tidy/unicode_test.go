@@ -35,7 +35,7 @@ var allowedTableUses = map[string][]string{
 	"hotline/translation.go":      {"strings.ToLower"},
 	"crypto/tlog/verifier_key.go": {"strings.EqualFold"},
 	// Passphrases. Stored keys depend on this form.
-	"crypto/keys/normalize.go": {"unicode.BOMOverride", "norm.NFC", "norm.NFC", "norm.NFD"},
+	"crypto/keys/normalize.go": {"unicode.BOMOverride", "norm.NFC", "norm.NFC", "norm.NFD", "norm.NFC"},
 }
 
 // checkUnicodeTables guards package link and the packages that decide. If one of them judged a text

@@ -15,8 +15,6 @@ import (
 	"example.org/hotline/ops/party/config"
 )
 
-
-
 // Open returns a pager with the channels, officers and proxy of a configuration, and reads
 // the secrets. It makes no connection. An error names the channel, and the node must not start.
 func Open(cfg *config.Config) (*Pager, error) {

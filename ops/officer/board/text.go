@@ -312,4 +312,3 @@ func (w *Writer) states(list []hotline.Party) string {
 	}
 	return w.List(seq.Map(list, w.PartyName))
 }
-

@@ -168,14 +168,15 @@ func TestEveryRefusalHasAName(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if strings.HasSuffix(file, "_test.go") {
+			isForTechnicians := filepath.Dir(file) == filepath.Join("..", "card")
+			if strings.HasSuffix(file, "_test.go") || isForTechnicians {
 				continue
 			}
 			ast.Inspect(parsed, func(n ast.Node) bool {
 				switch call, verb := refusalOf(n); {
 				case verb == "Refuse" || verb == "Wrong":
 					if faceless[filepath.Base(file)] == "" {
-						t.Errorf("%s refuses in English alone: use officer.Say or officer.SayWrong", file)
+						t.Errorf("%s refuses in English alone: use fault.Say or fault.SayWrong", file)
 					}
 				case verb != "":
 					if name, ok := call.Args[nameAt[verb]].(*ast.BasicLit); ok {

@@ -19,7 +19,6 @@ func Clock(t hotline.Time) (utcTimestamp string) {
 // JoinParties returns party codes with commas between them.
 func JoinParties(list []hotline.Party) string { return strings.Join(hotline.Strings(list), ",") }
 
-
 // Bytes returns a number of bytes for people, as 3.2 MiB.
 func Bytes(n uint64) string {
 	unit, units := float64(n), []string{"B", "KiB", "MiB", "GiB"}

@@ -58,4 +58,3 @@ func (a *Attack) awaitedAcknowledgements() []desk.DutyView {
 		return d.Class != hotline.DutyDeliver && d.Class != hotline.DutyAwait || x == nil || !x.Kind.Rules().OpensAck
 	})
 }
-

@@ -47,7 +47,6 @@ type BusinessLine struct {
 	Answer *BusinessAnswer
 }
 
-
 var names = map[hotline.Kind]codebook.Key{
 	hotline.KindAdvanceNotice:     "console.business-advance-notice",
 	hotline.KindConsult:           "console.business-consult",
