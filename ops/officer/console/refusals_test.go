@@ -146,7 +146,7 @@ var faceless = map[string]string{
 	"key.go":         "only a command suspends a key",
 	"connection.go":  "the text of its code is shown",
 	"courier.go":     "hotline envelope writes and reads envelopes",
-	"answers.go":     "a body in JSON comes from a command", "released.go": "forwards them", "failure.go": "defines them",
+	"answers.go":     "a body in JSON comes from a command", "fault.go": "defines them",
 }
 
 // Promise: each refusal that a view can show has a name in the codebook, and the codebook has no
