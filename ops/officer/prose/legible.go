@@ -31,7 +31,7 @@ func Legible(text string) string {
 	return b.String()
 }
 
-// OneLine returns untrusted text as one printable line: the result of [Legible], without its breaks.
+// OneLine returns untrusted text as one printable line: the result of [Legible] without breaks.
 func OneLine(text string) string { return strings.ReplaceAll(Legible(text), "\n", " ") }
 
 // isInWord counts the punctuation of addresses, so that a part of one does not pass for a word.
