@@ -22,9 +22,6 @@ func In(c hotline.CaseID) Option { return func(h *hotline.Header) { h.Case = &c 
 // Re makes the statement refer to another one, as a reply or an act upon it.
 func Re(id hotline.ID) Option { return func(h *hotline.Header) { h.Re = &id } }
 
-// Supersedes names the statement that this one replaces.
-func Supersedes(id hotline.ID) Option { return func(h *hotline.Header) { h.Supersedes = &id } }
-
 // Status sets ACTUAL, EXERCISE or TEST; ACTUAL is the default.
 func Status(s hotline.Status) Option { return func(h *hotline.Header) { h.Status = s } }
 

@@ -15,6 +15,9 @@ import (
 	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
+	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/unlock"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/outside"
 )
@@ -149,8 +152,8 @@ func TestTokensUnlockADeskOnlyWithThePIN(t *testing.T) {
 // Promise: hotline lock reaches a running command whose key is in a token. The command then signs
 // again only after the PIN.
 func TestTokensLockInARunningCommand(t *testing.T) {
-	home := homeWithToken(t, outside.NewTokens(t))
-	watch, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
+	dir := homeWithToken(t, outside.NewTokens(t))
+	watch, err := officer.Open(t.Context(), officer.Options{Home: dir, Later: true,
 		Ask:  func(string) ([]byte, error) { return []byte(outside.TokenPIN), nil },
 		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
 	if err != nil {
@@ -161,14 +164,14 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 		if _, err := watch.Key.Sign([]byte("statement")); err != nil {
 			t.Fatalf("round %d: the open key: %v", round, err)
 		}
-		if _, err := officer.Lock(home); err != nil {
+		if _, err := unlock.StopSigning(dir); err != nil {
 			t.Fatal(err)
 		}
 		if watch.CheckPassphrase([]byte("0000")) == nil {
 			t.Fatal("a wrong PIN is accepted")
 		}
 		_, err := watch.Key.Sign([]byte("statement"))
-		if err == nil || officer.Explain(err).Code != string(officer.CodeLocked) {
+		if err == nil || fault.Explain(err).Code != string(fault.CodeLocked) {
 			t.Fatalf("round %d: the locked key: %v", round, err)
 		}
 		if err := watch.CheckPassphrase([]byte(outside.TokenPIN)); err != nil {
@@ -179,13 +182,13 @@ func TestTokensLockInARunningCommand(t *testing.T) {
 
 // Promise: a watch whose key is in a token follows the sitting, and a single command does not.
 func TestWatchWithATokenFollowsTheSitting(t *testing.T) {
-	home := homeWithToken(t, outside.NewTokens(t))
-	settings := filepath.Join(home, officer.SettingsFile)
+	dir := homeWithToken(t, outside.NewTokens(t))
+	settings := filepath.Join(dir, home.SettingsFile)
 	text, err := os.ReadFile(settings)
 	if err := errors.Join(err, os.WriteFile(settings, append([]byte("sitting = '0s'\n"), text...), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	s, err := officer.Open(t.Context(), officer.Options{Home: home, Later: true,
+	s, err := officer.Open(t.Context(), officer.Options{Home: dir, Later: true,
 		Ask:  func(string) ([]byte, error) { return []byte(outside.TokenPIN), nil },
 		Keep: func([]byte) error { return errors.New("an agent must not get a PIN") }})
 	if err != nil {

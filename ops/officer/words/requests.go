@@ -37,7 +37,7 @@ func (p *Fields) addRequestCodes(h *hotline.Header) {
 		lines = append(lines, p.Fact("request", int(r)))
 	}
 	for _, o := range h.Outcomes {
-		lines = append(lines, p.outcomeLine(history.Outcome{o.Request, o.Result}))
+		lines = append(lines, p.outcomeLine(history.Outcome{Request: o.Request, Result: o.Result}))
 	}
 	switch {
 	case len(h.Requests) > 0:
@@ -63,7 +63,7 @@ func (p *Fields) outcomeLine(o history.Outcome) string {
 // question cites.
 func (p *Fields) formatRequestHistory(counts []hotline.RequestCountRow) (lines []string) {
 	for _, r := range counts {
-		line := decimal(r.Count) + " × " + p.outcomeLine(history.Outcome{r.Request, r.Result})
+		line := decimal(r.Count) + " × " + p.outcomeLine(history.Outcome{Request: r.Request, Result: r.Result})
 		if r.Confirms != 0 {
 			line += " " + p.Say("asker-states", "text", p.Fact("confirmation", int(r.Confirms)))
 		}
