@@ -27,8 +27,8 @@ const (
 	UnsentListItem                 // it has Unsent
 	HitsItem                       // the sensor hits that wait; NoticeItem has their number
 	AmendmentItem                  // a new version of the convention; it has NoticeItem
-	// NoticeItem is what else the group lists: a readiness finding, a suspended key, a draft that this
-	// officer cannot read, or something that only a newer node knows. It has NoticeItem.
+	// NoticeItem is what else the group lists: a readiness finding, a suspended key, a draft that
+	// this officer cannot read, or something that only a newer node knows. It has NoticeItem.
 	NoticeItem
 	numKinds
 )

@@ -37,8 +37,8 @@ type Needs struct {
 	Notes       []string
 	NewestNotes bool // what Log.NewestNotes returns
 
-	// Origins names the recent inquiries and retractions, which say what became of an inquiry that a
-	// case adopts.
+	// Origins names the recent inquiries and retractions, which say what became of an inquiry that
+	// a case adopts.
 	Origins bool
 
 	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
