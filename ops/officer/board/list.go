@@ -20,15 +20,15 @@ type ItemKind uint8
 
 // The kinds of item.
 const (
-	TaskItem       ItemKind = iota // a duty, a draft, a setback or the next step of a case; it has TaskItem
-	BusinessItem                   // a notice, a vote or the like; it has TaskItem, which may be the duty to reply
-	AttackItem                     // one attack, or all requests about one flood; it has AttackItem
+	TaskItem       ItemKind = iota // a duty, a draft, a setback or the next step of a case; it has Task
+	BusinessItem                   // a notice, a vote or the like; it has Task, which may be the duty to reply
+	AttackItem                     // one attack, or all requests about one flood; it has Attack
 	MarkedCaseItem                 // a case that is disputed or late; it has Marked
 	UnsentListItem                 // it has Unsent
-	HitsItem                       // the sensor hits that wait; NoticeItem has their number
-	AmendmentItem                  // a new version of the convention; it has NoticeItem
+	HitsItem                       // the sensor hits that wait; Notice has their number
+	AmendmentItem                  // a new version of the convention; it has Notice
 	// NoticeItem is what else the group lists: a readiness finding, a suspended key, a draft that
-	// this officer cannot read, or something that only a newer node knows. It has NoticeItem.
+	// this officer cannot read, or something that only a newer node knows. It has Notice.
 	NoticeItem
 	numKinds
 )
