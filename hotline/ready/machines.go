@@ -165,7 +165,7 @@ func (c *readinessChecker) reportNoLeader() {
 	case len(missing) > 0:
 		f := c.addFinding(NoLeader, nil, "node %s sees no leader, and the voters are no majority without %s",
 			c.Self, joinNames(missing))
-		f.Fix = c.adviceToRegainMajority(missing)
+		f.Fix = adviceToRegainMajority(missing)
 	case c.ownDiskIsSlow():
 		f := c.addFinding(NoLeader, nil, "node %s sees no leader, perhaps only because its disk is slow", c.Self)
 		f.Fix = "run hotlined ready on another node; if that has a leader, see disk-slow; if not, start the nodes that are down"

@@ -108,12 +108,12 @@ func (f *Facts) votersMissingFromMajority() []string {
 
 // adviceToRegainMajority says what can help a group without a majority. A node cannot tell a lost
 // disk from a cut cable, and a needless recovery forks the log, so that comes with its condition.
-func (f *Facts) adviceToRegainMajority(missing []string) string {
-	start := "reconnect " + joinNames(missing) + ", or start it with its own data"
-	if f.Directory != nil && len(unlistedVoters(missing, f.Directory)) > 0 {
-		start += ", also a node that has left the directory (with systemctl start, or hotlined run)"
-	}
-	return "if another node has a leader, this one is cut off or was replaced; " + start +
+// Nor does it know the newest directory: the group may have committed one that this node has not
+// applied.
+func adviceToRegainMajority(missing []string) string {
+	return "if another node has a leader, this one is cut off or was replaced; " +
+		"reconnect " + joinNames(missing) + ", or start it with its own data, " +
+		"also a node that has left the directory (with systemctl start, or hotlined run)" +
 		"; no import and no hotline node replace works without a majority; " +
 		"only if that disk is lost for good, see RECOVERY.md, If a node has survived"
 }

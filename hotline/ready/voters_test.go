@@ -132,6 +132,16 @@ func TestFixesWithoutMajority(t *testing.T) {
 	}
 }
 
+// Promise: a node that has lost its majority before it applied a removal still says to start the
+// removed node.
+func TestFixWithoutMajorityDoesNotTrustTheDirectory(t *testing.T) {
+	f := sound()
+	f.Leader, f.Nodes[0].Silent, f.Nodes[2].Silent = "", now, now
+	if fix := ready.Check(f).Findings[0].Fix; !strings.Contains(fix, "hotlined run") {
+		t.Errorf("the fix does not say how a removed node starts: %s", fix)
+	}
+}
+
 // grown returns a group that began with XA-1. Every desk but the liaison's has connected since.
 func grown() *ready.Facts {
 	f := withSecondLiaison(sound())
