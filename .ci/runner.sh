@@ -44,7 +44,7 @@ run_steps() {
 	[ "$SECONDS" -le 3300 ] || echo "(SLOW: over 55 minutes)" >>"$CI_NOTES"
 	notes=$(awk '{ printf " %s", $0 }' "$CI_NOTES")
 	if [ "${#failed[@]}" -gt 0 ]; then
-		[ ! -s "$scratch/failures" ] || head -n 20 "$scratch/failures" | cut -c1-240
+		[ ! -s "$scratch/failures" ] || head -n 30 "$scratch/failures" | cut -c1-400
 		echo "ci: FAILED after $SECONDS s: ${failed[*]}$notes"
 		exit 1
 	fi
