@@ -179,13 +179,14 @@ func TestInboxListsOnlyStrictStatements(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 		w.ready()
 		a, b := w.parties["XA"], w.parties["XB"]
+		seen := a.watch(t, 0)
 		var texts []*hotline.Statement
 		for _, label := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPGreen, hotline.TLPClear} {
 			text := a.Text(now(), "XB", "Words.", func(h *hotline.Header) { h.TLP = label })
 			a.submit(t, 0, text)
+			wait(t, seen, hasEvent(desk.EventSettled, text)) // or the next may overtake it
 			texts = append(texts, text)
 		}
-		w.settled("XA", "XB")
 
 		red, amberStrict := texts[0].ID, texts[2].ID
 		for role, want := range map[hotline.Role][]hotline.ID{hotline.Operator: {amberStrict, red},
