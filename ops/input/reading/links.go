@@ -28,11 +28,12 @@ var (
 // offered is what a text has besides its rows.
 type offered struct {
 	all   []string
-	links []string // those outside the lines of a log, each followed by its host
+	links []string // see Links
 }
 
 // Links returns the links of texts that are worth a question at a terminal, each followed by its
-// host. Those in a log are left out, since most lines of a web server have some.
+// host, and the hashes and the domains that stand alone. Those in a log are left out, since most
+// lines of a web server have some.
 func Links(r *Result) (list []string) {
 	for _, t := range r.texts {
 		list = append(list, namesIn(t.doc).links...)
@@ -57,12 +58,25 @@ func namesIn(doc *assign.Document) (o offered) {
 			continue
 		}
 		for _, m := range nameLike().FindAllStringSubmatch(o.addLinks(line, isLog[i+1]), maxNames) {
-			if _, isField := doc.Names[m[2]]; !isField && (m[3] == "" || m[3][0] == ':' && m[3][1] == ' ') {
-				addName(&o.all, strings.ToLower(m[2]))
+			_, isField := doc.Names[m[2]]
+			isHash, endsWord := !strings.Contains(m[2], "."), m[3] == "" || strings.HasPrefix(m[3], ": ")
+			if isField && !isHash || !endsWord {
+				continue
+			}
+			addName(&o.all, strings.ToLower(m[2]))
+			if _, isRecord := isLog[i+1]; !isRecord && (isHash || standsAlone(m[2], line)) {
+				addName(&o.links, strings.ToLower(m[2]))
 			}
 		}
 	}
 	return o
+}
+
+// standsAlone reports whether a name is all of a line, but for a label or a bullet before it.
+func standsAlone(name, line string) bool {
+	before, isLast := strings.CutSuffix(strings.TrimSpace(line), name)
+	before = strings.Trim(before, " \t>-*•")
+	return isLast && (before == "" || strings.HasSuffix(before, ":"))
 }
 
 func addName(list *[]string, name string) {

@@ -54,3 +54,33 @@ func TestLinksInALogAreNoQuestion(t *testing.T) {
 		t.Errorf("got %q, %v", Links(read), err)
 	}
 }
+
+// Promise: a hash or a domain is offered wherever its line stands, also after a row is corrected,
+// and at a terminal too. The name of a column is not.
+func TestNamesOnTheirOwnLinesAreOffered(t *testing.T) {
+	const (
+		hash  = "ad41402abc4b2a76b9719d911017c592"
+		row   = at + " fw kernel: ACCEPT IN=eth0 OUT= SRC=$A DST=$B PROTO=TCP SPT=40111 DPT=443\n"
+		alone = "cdn[.]bad[.]example\n" + hash + "\n"
+		named = "C2 domain: cdn[.]bad[.]example\nEncryptor MD5: " + hash + "\n"
+		want  = "cdn.bad.example " + hash
+	)
+	for _, text := range []string{
+		row + alone,
+		alone + row,
+		named + row,
+		row + named + "#! direction $B -> $A",
+		row + "- cdn.bad.example\n" + hash + "  locker",
+		"source.ip,destination.ip,event.action\n$A,$B,deny\n\n" + alone,
+	} {
+		text = expand.Replace(text)
+		read, err := Read(desk, text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		inBox, atTerminal := strings.Join(NewBox(read, text).Names, " "), strings.Join(Links(read), " ")
+		if inBox != want || atTerminal != want {
+			t.Errorf("%s\nthe box offers %q, and a terminal %q", text, inBox, atTerminal)
+		}
+	}
+}

@@ -25,12 +25,22 @@ type pastedTable struct {
 	aligned bool // only spaces separate the cells
 }
 
+// tryName returns what a word would suggest as the name of a column. It stays out of Names, because
+// every line without an address is tried, and its words may be a domain or a hash.
+func (s *Splitter) tryName(word string) field.Kind {
+	const most = 4096
+	if s.tried == nil || len(s.tried) >= most {
+		s.tried = field.Names{}
+	}
+	return s.tried.Kind(word)
+}
+
 // scoreHeaders counts the known columns of a table that has one for addresses.
 func (s *Splitter) scoreHeaders(headers []string) (known int) {
 	address := false
 	for _, header := range headers {
 		// The flags do not count: "Flags: SA" is no header, although SA names a source too.
-		if f := s.Names.Kind(header); f != field.Other && f != field.Direction && f != field.Flags && f != field.TCPFlags &&
+		if f := s.tryName(header); f != field.Other && f != field.Direction && f != field.Flags && f != field.TCPFlags &&
 			f != field.History && f != field.State {
 			known, address = known+1, address || f.IsAddress()
 		}
@@ -128,7 +138,7 @@ func (s *Splitter) joinHeaderWords(line string) (headers []string) {
 }
 
 func (s *Splitter) isOneName(words []string) bool {
-	f := s.Names.Kind(strings.Join(words, " "))
+	f := s.tryName(strings.Join(words, " "))
 	last := words[len(words)-1]
 	if len(words) == 2 && values.HasWord("In Out", words[0]) && values.HasWord("Byte Pkt", last) { // nfdump's counters
 		return true

@@ -68,6 +68,7 @@ type Splitter struct {
 	// WithoutClientText empties the members of JSON that a [Skeleton] leaves out.
 	WithoutClientText bool
 
+	tried    field.Names // see tryName
 	table    *pastedTable
 	inWhois  bool // the line belongs to the answer of a registry
 	inStream bool
