@@ -115,7 +115,8 @@ func (d *openDesk) run(name string, args ...string) string {
 // sign runs a command that signs, and returns the id of its statement or draft.
 func (d *openDesk) sign(name string, args ...string) string {
 	d.Helper()
-	return regexp.MustCompile(`[0-9a-f]{64}`).FindString(d.run(name, append(args, "--json")...))
+	result := regexp.MustCompile(`"related": "\w+"`).ReplaceAllString(d.run(name, append(args, "--json")...), "")
+	return regexp.MustCompile(`[0-9a-f]{64}`).FindString(result)
 }
 
 // release has two officers of one party sign a statement, and the other party acknowledge it.

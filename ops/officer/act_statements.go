@@ -203,6 +203,7 @@ func reviewParts(ctx context.Context, g *query.Gatherer, p *words.Formatter, par
 		x := &parts[i]
 		x.Around = g.Circumstances(ctx, compose.KnownOf(x.Message), &x.Header)
 		x.Around.Announced = query.AnnouncedIn(ctx, g.Log, &x.Header, x.Body, x.Around.Owners)
+		x.Around.OtherCases = query.OtherCasesOf(ctx, g.Log, &x.Header, x.Body, x.Around.Owners)
 	}
 	return review.Of(p, &g.Profile, parts...)
 }

@@ -341,6 +341,8 @@ func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID str
 	if k == 0 {
 		attack.Announced = query.Announced(ctx, s.query.Log, attack.Rows, attack.Status, from.Owners)
 		attack.Announced.IsSample = attack.Hit != nil && attack.Hit.Traffic().Omitted > 0
+		sought := history.SoughtIn(slices.Concat(attack.Sources.Addresses, a[schema.Indicator]))
+		attack.OtherCases = query.OtherCases(ctx, s.query.Log, sought, attack.Status, from.Owners)
 	}
 	return attack, nil
 }

@@ -160,7 +160,7 @@ func (m *Message) addDoubtRemark(in *form.Input, entered, all hotline.Traffic) {
 	} else if m.Kind == hotline.KindAssessment && m.known.Case.Adopts() == "" {
 		rows = all.Rows
 	}
-	switch d := in.Refers.Ends.Doubt(rows, slices.Concat(in.Observations, in.Pasted), m.Hit); {
+	switch d := in.Refers.Ends.Doubt(rows, slices.Concat(in.Observations, in.Pasted), m.Hit, form.Networks{}); {
 	case d == nil || !d.Suggested:
 	case d.Harmless:
 		m.addRemark("ends-harmless", d.Slots()...)

@@ -56,40 +56,56 @@ type EndsDoubt struct {
 	// Harmless is set if the called end looks like a sinkhole or a resolver. That is only a hint:
 	// a text may ask to sinkhole a control server, and malware may call home on port 53.
 	Harmless bool
+
+	// inbound holds the other rows that attack the callers or their networks, if those are victims.
+	inbound []hotline.TrafficRow
+	// beside holds the targets of those rows that only the networks show to be victims.
+	beside []string
+	// onward holds what the called ends connect to in other rows.
+	onward []string
+	// isPart is set if other rows may have other roles. A type of incident speaks of all rows.
+	isPart bool
 }
 
 // Doubt returns the question about the first group of rows that the officer has not settled, or
-// nil. The rows come from pasted texts, and from a hit that may be nil.
-func (s EndsSaid) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *EndsDoubt {
+// nil. The rows come from pasted texts, and from a hit that may be nil. The networks decide what is
+// asked together and what is proposed, but never whether a row is in doubt.
+func (s EndsSaid) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit, networks Networks) *EndsDoubt {
 	if h != nil && h.Source == sensor.SourceInquiry {
 		rows, h = seq.Without(rows, RowsOfHit(h)...), nil
 	}
-	e := s.evidenceIn(texts, h)
-	var suggested, harmless, offered EndsDoubt
-	for _, row := range rows {
-		if settled, _ := s.settles(row); settled || row.Target == "" {
-			continue
-		}
-		d := &offered
-		if e.contradicts(row) {
-			d = &suggested
-			if row.TargetPort == dnsPort || e.sinkholes.about(row) {
-				d = &harmless
-			}
-		}
-		d.Callers, d.Called = append(d.Callers, row.Source), append(d.Called, row.Target)
+	e := s.evidenceIn(rows, texts, h)
+	open := e.openRows(rows, networks)
+	if len(open) == 0 {
+		return nil
 	}
-	suggested.Suggested, harmless.Suggested, harmless.Harmless = true, true, true
-	if len(seq.Without(harmless.Callers, "")) == 0 {
-		harmless.Called = nil // such rows accuse nobody
-	}
-	for _, d := range []EndsDoubt{suggested, harmless, offered} {
-		if d.Called != nil {
-			d.Callers, d.Called = seq.Unique(seq.Without(d.Callers, "")), seq.Unique(d.Called)
-			return &d
+
+	first := slices.MinFunc(open, askedEarlier)
+	d := &EndsDoubt{Suggested: first.isDoubted, Harmless: first.isHarmless}
+	for _, row := range open {
+		if row.group == first.group {
+			d.Called = append(d.Called, row.Target)
 		}
 	}
-	return nil
+	// An answer names the called ends, and so settles every row to them.
+	isCalled := seq.In(d.Called)
+	var others []openRow
+	for _, row := range open {
+		if isCalled(row.Target) {
+			d.Callers = append(d.Callers, row.Source)
+		} else {
+			others = append(others, row)
+		}
+	}
+	d.Callers, d.Called = seq.Unique(seq.Without(d.Callers, "")), seq.Unique(d.Called)
+
+	d.addInbound(others, first.from)
+	d.addOnward(others)
+	isServer := seq.In(s.Attackers)
+	d.isPart = slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool {
+		return row.Source != "" && row.Target != "" && !isCalled(row.Target) && !isCalled(row.Source) && !isServer(row.Source)
+	})
+	return d
 }
 
 // evidence is what says that the target of a row may be no victim.
@@ -98,10 +114,11 @@ type evidence struct {
 	calls, sinkholes, passed mentions
 	indicators               map[string]bool // the addresses that the officer names as indicators
 	lines                    map[string]bool // of the texts
+	victims                  map[string]bool // the targets of the rows whose roles are known
 }
 
-func (s EndsSaid) evidenceIn(texts []string, h *hotline.Hit) *evidence {
-	e := &evidence{EndsSaid: s, indicators: map[string]bool{}, lines: map[string]bool{}}
+func (s EndsSaid) evidenceIn(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *evidence {
+	e := &evidence{EndsSaid: s, indicators: map[string]bool{}, lines: map[string]bool{}, victims: map[string]bool{}}
 	for _, text := range texts {
 		for _, line := range reading.Lines(text) {
 			e.lines[strings.Join(strings.Fields(line), " ")] = true
@@ -123,16 +140,41 @@ func (s EndsSaid) evidenceIn(texts []string, h *hotline.Hit) *evidence {
 	for _, network := range indicators.Networks(s.Indicators) {
 		e.indicators[network.Addr().String()] = network.IsSingleIP()
 	}
+	for _, row := range rows {
+		isTurnedByHand := isFromServer(row) && e.isCorrected(row)
+		if settled, _ := s.settles(row); settled || isTurnedByHand {
+			e.victims[row.Target] = true
+		}
+	}
 	return e
+}
+
+func isFromServer(row hotline.TrafficRow) bool {
+	return row.SourcePort != 0 && row.SourcePort < min(row.TargetPort, firstEphemeralPort)
+}
+
+// isCorrected reports whether a line of the texts gives a row its direction.
+func (e *evidence) isCorrected(row hotline.TrafficRow) bool {
+	return e.lines[(&reading.Row{TrafficRow: row}).Confirm()]
+}
+
+// isOnKnownVictim reports whether a row goes to the victim of another, and nothing says of this
+// very row that it is a call.
+func (e *evidence) isOnKnownVictim(row hotline.TrafficRow) bool {
+	return e.victims[row.Target] && !e.speaksOf(row)
+}
+
+// speaksOf reports whether the evidence of a call is about this row, and not about the whole text.
+func (e *evidence) speaksOf(row hotline.TrafficRow) bool {
+	return e.indicators[row.Target] || e.calls.pairs[[2]string{row.Source, row.Target}]
 }
 
 // contradicts reports whether the facts suggest that the source of a row is not the attacker.
 func (e *evidence) contradicts(row hotline.TrafficRow) bool {
-	fromServer := row.SourcePort != 0 && row.SourcePort < min(row.TargetPort, firstEphemeralPort)
 	// The correction "Keep" confirms who opened a connection. Without ports, it can only mean more.
-	corrected := row.TargetPort == 0 && e.lines[(&reading.Row{TrafficRow: row}).Confirm()]
+	corrected := row.TargetPort == 0 && e.isCorrected(row)
 	switch {
-	case e.Incident == infectedSystem, fromServer, corrected:
+	case e.Incident == infectedSystem, isFromServer(row), corrected:
 		return false
 	case e.indicators[row.Source] != e.indicators[row.Target]:
 		return e.indicators[row.Target]
@@ -146,7 +188,8 @@ func (e *evidence) contradicts(row hotline.TrafficRow) bool {
 // mentions holds the addresses in the lines that have certain words.
 type mentions struct {
 	addresses map[string]bool
-	all       bool // such a line has no address, as a heading, and so speaks of every row
+	pairs     map[[2]string]bool // those that share such a line, in both orders
+	all       bool               // such a line has no address, as a heading, and so speaks of every row
 }
 
 func (m *mentions) read(words *regexp.Regexp, line string) {
@@ -154,11 +197,18 @@ func (m *mentions) read(words *regexp.Regexp, line string) {
 		return
 	}
 	if m.addresses == nil {
-		m.addresses = map[string]bool{}
+		m.addresses, m.pairs = map[string]bool{}, map[[2]string]bool{}
 	}
 	found := ipaddr.In(line)
 	for _, addr := range found {
 		m.addresses[addr.String()] = true
+	}
+	const mostPaired = 8 // a longer line is a list
+	paired := found[:min(len(found), mostPaired)]
+	for _, a := range paired {
+		for _, b := range paired {
+			m.pairs[[2]string{a.String(), b.String()}] = true
+		}
 	}
 	m.all = m.all || found == nil
 }
@@ -190,9 +240,11 @@ func (x EndsAnswer) AddTo(answers map[string][]string) {
 }
 
 // Slots returns the values for the placeholders of the texts about a doubt.
-func (d *EndsDoubt) Slots() []string {
-	list := func(addresses []string) string { return strings.Join(seq.Abridge(addresses, 3), ", ") }
-	return []string{"source", list(d.Callers), "target", list(d.Called)}
+func (d *EndsDoubt) Slots() []string { return slotsOf(d.Callers, d.Called) }
+
+func slotsOf(sources, targets []string) []string {
+	list := func(addresses []string) string { return strings.Join(seq.Abridge(seq.Unique(addresses), 3), ", ") }
+	return []string{"source", list(sources), "target", list(targets)}
 }
 
 // Question returns the doubt in words.
@@ -210,19 +262,31 @@ func (d *EndsDoubt) Question(b *codebook.Book) string {
 // Answers returns the possible answers. None is a default, and those that accuse an end which looks
 // harmless come last. Before suite 3 no statement has a type of incident.
 func (d *EndsDoubt) Answers(b *codebook.Book, suite uint64) []EndsAnswer {
-	answer := func(id, name, incident string) EndsAnswer {
-		x := EndsAnswer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: d.Called}}
-		if incident != "" && suite >= hotline.Suite3 {
+	answer := func(id, name string, addresses []string) EndsAnswer {
+		return EndsAnswer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: addresses}}
+	}
+	accuse := func(id, incident string) EndsAnswer {
+		x := answer(id, schema.Attacker, d.Called)
+		if !d.isPart && suite >= hotline.Suite3 {
 			x.Sets[schema.Incident] = []string{incident}
+		}
+		if d.beside != nil {
+			x.Sets[schema.Victim] = d.beside
+		}
+		if d.inbound != nil {
+			sources := seq.Map(d.inbound, func(row hotline.TrafficRow) string { return row.Source })
+			targets := seq.Map(d.inbound, func(row hotline.TrafficRow) string { return row.Target })
+			x.Text += " · " + b.Text("write.ends-inbound", slotsOf(sources, targets)...)
 		}
 		return x
 	}
-	accusing := []EndsAnswer{answer("control", schema.Attacker, controlServer), answer("malware", schema.Attacker, hostOfMalware)}
+
+	accusing := []EndsAnswer{accuse("control", controlServer), accuse("malware", hostOfMalware)}
 	var sparing []EndsAnswer
 	if d.Suggested {
-		sparing = append(sparing, answer("caller", schema.Victim, ""))
+		sparing = append(sparing, answer("caller", schema.Victim, slices.Concat(d.Called, d.onward)))
 	}
-	sparing = append(sparing, answer("neither", schema.Bystander, ""))
+	sparing = append(sparing, answer("neither", schema.Bystander, d.Called))
 	if d.Harmless {
 		return slices.Concat(sparing, accusing)
 	}

@@ -46,7 +46,7 @@ func TestWhenToAsk(t *testing.T) {
 		{"an answered doubt", EndsSaid{Incident: "c2-server", Victims: []string{b}}, call, "", ""},
 	} {
 		got := ""
-		if d := c.said.Doubt([]hotline.TrafficRow{c.row}, []string{c.text}, nil); d != nil && d.Suggested {
+		if d := c.said.Doubt([]hotline.TrafficRow{c.row}, []string{c.text}, nil, Networks{}); d != nil && d.Suggested {
 			got = map[bool]string{false: "asks", true: "harmless"}[d.Harmless]
 		}
 		if got != c.want {
@@ -61,7 +61,7 @@ func TestOwnWordsForAControlServerAsk(t *testing.T) {
 	for _, language := range codebook.Languages {
 		book := codebook.Open(language)
 		for _, text := range []string{book.Text("write.ends-control", "target", b), book.Text("incident." + controlServer)} {
-			if d := (EndsSaid{}).Doubt([]hotline.TrafficRow{call}, []string{text}, nil); d == nil || !d.Suggested {
+			if d := (EndsSaid{}).Doubt([]hotline.TrafficRow{call}, []string{text}, nil, Networks{}); d == nil || !d.Suggested {
 				t.Errorf("%s brings no question", text)
 			}
 		}
@@ -75,7 +75,7 @@ func TestHintHidesNoAnswer(t *testing.T) {
 	tunnel := call
 	tunnel.TargetPort = dnsPort
 	for text, row := range map[string]hotline.TrafficRow{"C2 beacon. Please sinkhole " + b: call, "C2 over DNS": tunnel} {
-		d := EndsSaid{}.Doubt([]hotline.TrafficRow{row}, []string{text}, nil)
+		d := EndsSaid{}.Doubt([]hotline.TrafficRow{row}, []string{text}, nil, Networks{})
 		var ids []string
 		for _, x := range d.Answers(book, hotline.Suite3) {
 			ids = append(ids, x.ID)

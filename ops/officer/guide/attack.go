@@ -39,7 +39,8 @@ type Attack struct {
 	Status hotline.Status
 	// Announced holds the advance notices that match the rows, while no act is chosen. Act ignores
 	// them.
-	Announced history.Announced
+	Announced  history.Announced
+	OtherCases history.OtherCases // likewise
 
 	self  hotline.Party
 	suite uint64
@@ -75,11 +76,7 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 		rows = append(rows, form.RowsOfHit(h)...)
 	}
 	a := AttackIn(&s.Profile, s.From.Owners, rows, h)
-	said, _ := form.ParseEnds(answers) // the form refuses a bad address
-	if k == 0 && a.ByUs {
-		said.Ours = a.Sources.Addresses
-	}
-	a.Doubt, a.Named = said.Doubt(rows, answers[schema.Observation], h), said.Named()
+	a.Doubt, a.Named = s.doubtAbout(k, a, answers)
 	a.ReadAs, a.ListsUnread = as, s.From.OwnersErr != nil
 	a.Status = hotline.Actual
 	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {

@@ -12,6 +12,28 @@ import (
 	"example.org/hotline/ops/officer/seq"
 )
 
+// doubtAbout returns the next question about the ends of an attack, or nil, and the ends that the
+// answers name. k is zero while the act is open.
+func (s *Asker) doubtAbout(k hotline.Kind, a *Attack, answers form.Answers) (_ *form.EndsDoubt, named []string) {
+	owners := s.From.Owners
+	if owners == nil {
+		owners = new(history.Owners)
+		owners.AddList(s.Party(), s.OurNetworks())
+	}
+
+	said, _ := form.ParseEnds(answers) // the form refuses a bad address
+	switch {
+	case k == 0 && a.ByUs:
+		said.Ours = a.Sources.Addresses
+	case k == 0 && slices.Contains(a.Targets.Parties, s.Party()):
+		said.Ours = slices.DeleteFunc(slices.Clone(a.Sources.Addresses), func(addr string) bool {
+			return !owners.Only(history.Addr(addr), s.Party())
+		})
+	}
+	networks := form.Networks{Self: s.Party(), Of: owners.Of}
+	return said.Doubt(a.Rows, answers[schema.Observation], a.Hit, networks), said.Named()
+}
+
 // KeepRoles returns the answers with the called ends as attackers that the case already blames,
 // as in one more call to a control server. Otherwise exports would block its victim.
 func (s *Asker) KeepRoles(k hotline.Kind, given form.Answers) form.Answers {

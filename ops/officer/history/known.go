@@ -113,9 +113,10 @@ type Circumstances struct {
 	Owners     *Owners         // for an alert in a case with targets
 	Down       []hotline.Party // for an urgent statement: the parties whose lines are down
 	Drafts     []Draft
-	Reported   []*Entry  // for a report of an event: our recent ones of its kind
-	Quotable   []Quoted  // for a handover: the recent strict statements of all parties
-	Announced  Announced // for a statement that calls some traffic an attack
+	Reported   []*Entry   // for a report of an event: our recent ones of its kind
+	Quotable   []Quoted   // for a handover: the recent strict statements of all parties
+	Announced  Announced  // for a statement that calls some traffic an attack
+	OtherCases OtherCases // for a statement that lists sources or indicators
 }
 
 // Known is what a statement is compared with.

@@ -238,7 +238,7 @@ const AdvisoryTimeout = 3 * time.Second
 func (s *Log) Expect(ctx context.Context, n Needs) {
 	requests := requestsFor(n, s.Time())
 	if n.Notices {
-		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())})
+		requests = append(requests, &desk.Request{Inbox: new(s.firstPage())}, otherCasesRequest(s.Time()))
 	}
 	s.Conn.Client.Expect(ctx, requests...)
 	if n.Attention {

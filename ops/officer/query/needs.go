@@ -25,7 +25,7 @@ type Needs struct {
 	Hits      bool
 	Networks  bool // the newest list of each party
 	Strict    bool // the recent statements under RED and AMBER+STRICT
-	Notices   bool // the newest advance notices; Log adds the request
+	Notices   bool // the newest advance notices and reports; Log adds the requests
 	// Inbox is the length of an unfiltered list of the newest statements, whose texts are read too.
 	Inbox uint64
 	// Recent names kinds of which our recent statements are read, as by a review.

@@ -33,10 +33,10 @@ func (s *Log) readStrict(ctx context.Context) StrictStatements {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
 	r := strictRequest(s.Time())
-	entries, isCut, err := s.openNewestOfEachParty(ctx, r)
+	entries, isCut, err := s.openNewestOfEachParty(ctx, r, mostStrictPerParty)
 	if err != nil && fault.Explain(err).Code == string(hotline.CodeVersion) {
 		r.Gather.Inbox.Strict = false // a node of 0.13 cannot choose by the label
-		entries, isCut, err = s.openNewestOfEachParty(ctx, r)
+		entries, isCut, err = s.openNewestOfEachParty(ctx, r, mostStrictPerParty)
 	}
 
 	entries = slices.DeleteFunc(entries, func(e *history.Entry) bool { return e.Label() == 0 || e.Label().MayPassOn() })
@@ -79,7 +79,8 @@ func isStillOnItsWay(err error) bool {
 	return reason == "file-waits"
 }
 
-func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request) (entries []*history.Entry, isCut bool, err error) {
+func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request,
+	most int) (entries []*history.Entry, isCut bool, err error) {
 	s.Conn.Client.Expect(ctx, r)
 	list, counts := r.Gather.Inbox, map[hotline.Party]int{}
 	err = s.Conn.ScanLog(ctx, *list, func(it *desk.InboxItem) (bool, error) {
@@ -90,7 +91,7 @@ func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request) (entri
 			return true, nil
 		}
 		counts[it.From]++
-		if counts[it.From] > mostStrictPerParty {
+		if counts[it.From] > most {
 			isCut = true
 		} else {
 			entries = append(entries, &history.Entry{InboxItem: *it})

@@ -147,7 +147,7 @@ func (s *Gatherer) SurveyEarlier(ctx context.Context, known *history.Known, k ho
 	inOrder := slices.SortedFunc(slices.Values(strict), func(a, b *history.Entry) int { return cmp.Compare(a.Index, b.Index) })
 	r := quotableRequest(inOrder[0].Time)
 	r.Gather.Inbox.Before = inOrder[len(inOrder)-1].Index
-	entries, _, _ := s.openNewestOfEachParty(ctx, r)
+	entries, _, _ := s.openNewestOfEachParty(ctx, r, mostStrictPerParty)
 
 	// A handover only quotes our detections. Whoever warns under RED of a detection has chosen
 	// that.

@@ -72,6 +72,7 @@ func (x *adviser) advise() {
 	x.addFurtherOpen()
 	x.addWakesNobody()
 	x.addAnnounced()
+	x.list = append(x.list, OfOtherCases(x.Book, x.Around.OtherCases, x.label())...)
 	x.addReplacedFacts()
 }
 

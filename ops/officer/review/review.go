@@ -78,6 +78,7 @@ const (
 	Input          Code = "input"
 	OtherSources   Code = "other-sources"
 	Announced      Code = "announced"
+	OtherCase      Code = "other-case"
 	WakesNobody    Code = "wakes-nobody"
 	NoFacts        Code = "no-facts"
 	RaisedLabel    Code = "raised-label"
@@ -87,7 +88,7 @@ const (
 // after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
 	BothEnds, LeftOut, Input, SealedWord, AskedTwice, Spared, NoSourcePort, FurtherOpen, OtherSources,
-	Announced, WakesNobody, NoFacts, RaisedLabel}
+	Announced, OtherCase, WakesNobody, NoFacts, RaisedLabel}
 
 // Caution is one thing that a signer must read.
 type Caution struct {
@@ -96,6 +97,8 @@ type Caution struct {
 	Next string `json:"next,omitempty"` // what helps on a command line, in English
 	// Notice is the id of the advance notice that the caution tells of, or "".
 	Notice string `json:"notice,omitempty"`
+	// Related is the id of the statement in another case that the caution tells of, or "".
+	Related string `json:"related,omitempty"`
 
 	stops bool // see IsDoubt
 }

@@ -130,10 +130,13 @@ func (r *request) keepRolesOfCase(i *session.Session, u *session.UnsentForm) err
 	if err != nil {
 		return nil // The form says why it cannot read the text.
 	}
-	// An earlier text may have had other servers.
-	u.Answers[schema.Attacker] = slices.DeleteFunc(u.Answers[schema.Attacker], func(addr string) bool {
-		return !slices.ContainsFunc(read.Traffic().Rows, func(row hotline.TrafficRow) bool { return row.Source == addr || row.Target == addr })
-	})
+	// An earlier text may have had other servers and victims.
+	rows := read.Traffic().Rows
+	for _, name := range []string{schema.Attacker, schema.Victim} {
+		u.Answers[name] = slices.DeleteFunc(u.Answers[name], func(addr string) bool {
+			return !slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool { return row.Source == addr || row.Target == addr })
+		})
+	}
 	u.Answers, err = i.Composer().RolesOfCase(r.Context(), k, u.About, u.Answers)
 	return err
 }

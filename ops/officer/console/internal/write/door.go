@@ -159,6 +159,7 @@ func (d *doorPage) addNotices(r *request, i *session.Session, a *guide.Attack) {
 		}
 		d.Notices.List = append(d.Notices.List, c)
 	}
+	d.Notices.add(r.newCautions(&review.Review{Instrument: i.Name, Cautions: review.OfOtherCases(r.Book, a.OtherCases, hotline.TLPRed)}))
 }
 
 // addSameAttacks names the open and the recently ended attacks that blame one of the ends, so that

@@ -48,7 +48,7 @@ func (r *request) newEndsPart(i *session.Session, a *guide.Attack) *endsPart {
 		return nil
 	}
 	p := &endsPart{Sentence: a.Sentence(r.Book), Asks: a.Asks(), Named: firstOf(a.Named, 3, ", ")}
-	if d := a.Doubt; d != nil && (p.Asks || len(a.Named) == 0) {
+	if d := a.Doubt; d != nil && (p.Asks || len(a.Named) == 0 || d.Callers != nil) {
 		p.Question = d.Question(r.Book)
 		for _, x := range d.Answers(r.Book, i.Convention().Suite) {
 			p.Answers = append(p.Answers, web.Option{Value: url.Values(x.Sets).Encode(), Text: x.Text, Note: x.ID})
