@@ -3,6 +3,8 @@ package page
 import (
 	"encoding/json"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +37,26 @@ func TestInstrumentIsOnlyInTextsAndItsField(t *testing.T) {
 		}
 		if strings.Contains(string(plain.JSON())+plain.formatFieldLines(), "instrument") {
 			t.Errorf("%s: a page without a name has the field", event)
+		}
+	}
+}
+
+// Promise: under a second convention, each command in a page chooses that convention, in every
+// language.
+func TestCommandsOfPagesNameTheConvention(t *testing.T) {
+	command := regexp.MustCompile(`hotline (--instrument nuclear )?[a-z]+`)
+	for event, want := range map[Event]string{NotReady: "ready", Suspended: "ready", "root-key-replaced": "ready",
+		"amendment": "documents"} {
+		n := alarm()
+		n.Event, n.instrument = event, "nuclear"
+		texts := []string{n.Line()}
+		for _, l := range codebook.Languages {
+			texts = append(texts, n.formatSentence(recipient{language: l}))
+		}
+		for _, text := range texts {
+			if got := command.FindAllString(text, -1); !slices.Equal(got, []string{"hotline --instrument nuclear " + want}) {
+				t.Errorf("%s: the commands are %q in %q", event, got, text)
+			}
 		}
 	}
 }

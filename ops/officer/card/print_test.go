@@ -1,8 +1,10 @@
 package card
 
 import (
+	"errors"
 	"html"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -46,5 +48,33 @@ func TestSheetsLeadInSixLanguages(t *testing.T) {
 		if n := strings.Count(html.UnescapeString(text), b.Text("card.untried")); n != 2 {
 			t.Errorf("%s: a number that was never tried has %d marks, want 2", l, n)
 		}
+	}
+}
+
+// Promise: under a second convention, each command on a card or a sheet chooses that convention.
+// Only the console needs no choice, since it shows all.
+func TestCommandsOfCardsNameTheConvention(t *testing.T) {
+	printed := func(name string) string {
+		d := deckOf(t)
+		d.Instrument = name
+		cards, err := d.Pick(nil)
+		var out strings.Builder
+		if err := errors.Join(err, d.WriteSheets(&out, cards, codebook.Open(codebook.English))); err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range cards {
+			out.WriteString(strings.Join(c.Lines, "\n"))
+		}
+		return strings.Join(strings.Fields(out.String()), " ")
+	}
+	command := regexp.MustCompile(`\bhotline (--instrument nuclear )?[a-z]+`)
+	want := command.FindAllString(printed(""), -1)
+	for i := range want {
+		if want[i] != "hotline console" {
+			want[i] = strings.Replace(want[i], " ", " --instrument nuclear ", 1)
+		}
+	}
+	if got := command.FindAllString(printed("nuclear"), -1); len(want) < 20 || !slices.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
 	}
 }
