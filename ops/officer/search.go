@@ -65,9 +65,17 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 	if err := x.updateIndex(ctx, s); err != nil {
 		return nil, err
 	}
+	if q.terms.HasAddress() {
+		x.readLists(ctx, s)
+	}
+
 	// Notes are few, and the group may drop them, so they are read each time and never cached.
 	notebooks, err := s.Log().Notebooks(ctx, &desk.NotesRequest{All: true})
+	x.index.Self = s.Party()
 	found := x.index.Find(q.terms, skip, limit, notebooks...)
+	if x.joinRounds(ctx, s, found.Matches) {
+		found = x.index.Find(q.terms, skip, limit, notebooks...)
+	}
 	found.NotesUnread = found.NotesUnread || err != nil
 	for i := range found.Matches {
 		if m := &found.Matches[i]; m.Retracts != nil && len(m.Excerpts) > 0 {

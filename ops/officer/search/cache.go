@@ -13,7 +13,7 @@ import (
 
 // cacheFormat is authenticated with the file. Change it when Record, IndexedKinds or foldAndRefang
 // changes: an older cache then fails to open, and is rebuilt from the log.
-const cacheFormat = "hotline/search-cache/5"
+const cacheFormat = "hotline/search-cache/6"
 
 func newAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
@@ -100,12 +100,24 @@ func (c *codec) readOrWriteRecord(r *Record) {
 	readOrWriteList(c, &r.Observed, readOrWriteNumber)
 	readOrWriteList(c, &r.Sectors, readOrWriteNumber)
 	readOrWriteList(c, &r.Networks, (*codec).readOrWriteNetwork)
-	var unreadable uint8
-	if r.Unreadable {
-		unreadable = 1
+	c.readOrWriteFlag(&r.Unreadable)
+
+	readOrWriteNumber(c, &r.Round)
+	c.readOrWriteFlag(&r.IsSample)
+	readOrWriteNumber(c, &r.List.state)
+	readOrWriteNumber(c, &r.List.tlp)
+	for _, s := range []*string{&r.List.File, &r.List.v4, &r.List.v6} {
+		readOrWriteText(c, s)
 	}
-	readOrWriteNumber(c, &unreadable)
-	r.Unreadable = unreadable == 1
+}
+
+func (c *codec) readOrWriteFlag(flag *bool) {
+	var n uint8
+	if *flag {
+		n = 1
+	}
+	readOrWriteNumber(c, &n)
+	*flag = n == 1
 }
 
 func (c *codec) readOrWriteNetwork(p *netip.Prefix) {

@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/input/strict"
-	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
@@ -28,6 +27,11 @@ type Index struct {
 	Records []Record // the newest first
 	// Before is the entry below which the log is still unread, or 0 if all of it is indexed.
 	Before uint64
+
+	// The cache does not hold these. Self is our party. Began has, for each case of a flood that is
+	// known to have several rounds, the time of the first.
+	Self  hotline.Party
+	Began map[string]hotline.Time
 }
 
 // DropOldestOverLimit drops the oldest records until the index fits its limit, and reports whether
@@ -44,14 +48,13 @@ func (x *Index) DropOldestOverLimit() (dropped bool) {
 }
 
 // Find returns the cases that match q, the most recently active first. It skips the first skip of
-// them and returns at most limit. A statement outside a case is a result of its own. The notes
-// of a case count as its words.
+// them and returns at most limit. A statement outside a case is a result of its own, and the
+// cases of a flood are one. The notes of a case count as its words.
 func (x *Index) Find(q Query, skip, limit int, notebooks ...words.Notebook) *words.Found {
 	notes, unread := recordsOfNotes(notebooks)
 	found := &words.Found{Matches: []words.Match{}, Searched: len(x.Records), Complete: x.Before == 0, NotesUnread: unread}
 	matched := map[string]uint{} // for each result, a bit for each searchTerm that matches
 	var order []string
-	hasAddress := slices.ContainsFunc(q, func(t searchTerm) bool { return t.networks != nil })
 	for i := range x.Records {
 		r := &x.Records[i]
 		bits, seen := matched[r.caseOrStatementID()]
@@ -68,15 +71,18 @@ func (x *Index) Find(q Query, skip, limit int, notebooks ...words.Notebook) *wor
 		if r.Unreadable {
 			found.Unreadable++
 		}
-		if hasAddress && r.Kind == hotline.KindEvidence && slices.Contains(strings.Split(r.Text, "\n"), history.ListFileName) {
-			found.Lists++
-		}
 	}
+	if q.HasAddress() {
+		found.Lists = x.countUnsearchedLists()
+	}
+
 	order = slices.DeleteFunc(order, func(key string) bool { return matched[key] != 1<<len(q)-1 })
-	found.Total, order = len(order), order[min(skip, len(order)):]
-	order = order[:min(limit, len(order))]
+	groups := x.groupFloods(order)
+	found.Total, groups = len(groups), groups[min(skip, len(groups)):]
+	groups = groups[:min(limit, len(groups))]
+
 	shown := map[string][]*Record{}
-	for _, key := range order {
+	for _, key := range slices.Concat(groups...) {
 		shown[key] = nil
 	}
 	for i := len(x.Records) - 1; i >= 0; i-- {
@@ -85,10 +91,13 @@ func (x *Index) Find(q Query, skip, limit int, notebooks ...words.Notebook) *wor
 			shown[r.caseOrStatementID()] = append(list, r)
 		}
 	}
-	for _, key := range order {
-		m := q.summarizeSearchResult(shown[key])
-		_, m.Note = q.matchNotes(notes[key])
-		found.Matches = append(found.Matches, m)
+	for _, group := range groups {
+		matches := make([]words.Match, len(group))
+		for n, key := range group {
+			matches[n] = q.summarizeSearchResult(shown[key])
+			_, matches[n].Note = q.matchNotes(notes[key])
+		}
+		found.Matches = append(found.Matches, mergeMatches(matches))
 	}
 	return found
 }
@@ -126,18 +135,22 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) words.Match {
 	slices.Sort(m.Parties)
 	m.Parties = slices.Compact(m.Parties)
 	for n := range q {
-		for _, r := range recordsOfCase {
-			e, ok := q[n].excerpt(r)
-			if !ok {
-				continue
-			}
-			if len(m.Excerpts) < maxExcerpts && !slices.Contains(m.Excerpts, e) {
-				m.Excerpts = append(m.Excerpts, e)
-			}
-			break
+		e, ok := q[n].firstExcerpt(recordsOfCase)
+		if ok && len(m.Excerpts) < maxExcerpts && !slices.Contains(m.Excerpts, e) {
+			m.Excerpts = append(m.Excerpts, e)
 		}
 	}
 	return m
+}
+
+// firstExcerpt returns the first place where the term matches a body, or else a list.
+func (t *searchTerm) firstExcerpt(records []*Record) (words.Excerpt, bool) {
+	for _, r := range records {
+		if e, ok := t.excerpt(r); ok {
+			return e, true
+		}
+	}
+	return t.listExcerpt(records)
 }
 
 // setHeading gives a match the words by which it is named, and their label. What the subject of the
@@ -183,15 +196,13 @@ func MarkTakenBack(m *words.Match, f *casefile.File) {
 
 // fileOf returns the state of the records of one case. Index is the place among the records.
 func fileOf(records []*Record) *casefile.File {
-	party, opener, _ := strings.Cut(records[0].Case, "/")
-	in, _ := strict.ID(opener)
 	var list []casefile.Statement
 	for i, r := range records {
 		id, _ := strict.ID(r.ID)
 		re, _ := strict.ID(r.Re)
 		list = append(list, casefile.Statement{ID: id, Re: re, Kind: r.Kind, From: r.From, Index: uint64(i)})
 	}
-	return casefile.New(hotline.CaseID{Party: hotline.Party(party), ID: in}, list)
+	return casefile.New(records[0].caseID(), list)
 }
 
 // excerpt returns the place where the term matches the body of a record.

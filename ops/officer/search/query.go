@@ -196,8 +196,9 @@ func parseDateRanges(queryWord string) (interpretations []period) {
 }
 
 func (t *searchTerm) matches(r *Record) bool {
-	return t.matchesHeader(r) || t.matchesText(r.Normalized) || slices.ContainsFunc(r.Networks, t.overlapsNetwork) ||
-		t.matchingIncidentLabel(r) != ""
+	_, isListed := t.listedSource(r)
+	return isListed || t.matchesHeader(r) || t.matchesText(r.Normalized) ||
+		slices.ContainsFunc(r.Networks, t.overlapsNetwork) || t.matchingIncidentLabel(r) != ""
 }
 
 func (t *searchTerm) matchesHeader(r *Record) bool {

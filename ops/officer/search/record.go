@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
@@ -41,6 +42,12 @@ type Record struct {
 	Networks   []netip.Prefix
 	// Observed has the start and the end of each period in which the attack was seen.
 	Observed []hotline.Time
+
+	// Round is the time of issue of a request that opens a case about a flood. The requests to
+	// several states share it.
+	Round    hotline.Time
+	IsSample bool // of a flood's sources, so a list should follow
+	List     List
 
 	// A query matches these codes by their names as translated into the reader's language.
 	Nature, Incident, State uint8
@@ -80,10 +87,34 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	opening, _, _ := strings.Cut(prose.OwnWords(history.TextOf(body)), "\n")
 	r.Title, r.Opening = history.TitleOf(body), truncateWithEllipsis(prose.OneLine(opening), excerptLength)
 	r.setTexts(reflect.ValueOf(body))
+	r.setFlood(st, body)
 	if f := history.IncidentFactsOf(body); f != nil {
 		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
 	}
 	return r
+}
+
+// setFlood notes the part that a statement has in a flood.
+func (r *Record) setFlood(st *hotline.Statement, body hotline.Body) {
+	h := &st.Header
+	if history.IsSourceList(h, body) {
+		f := body.(*hotline.Evidence).File
+		r.List = List{File: f.Sealed.Hash.String(), state: listUnread, tlp: f.TLP}
+	}
+	if !history.IsRound(body) {
+		return
+	}
+	r.IsSample = hotline.TrafficOf(body).Omitted > 0
+	if h.Kind == hotline.KindInquiry && h.Re == nil && r.caseID().ID == st.ID {
+		r.Round = h.Issued
+	}
+}
+
+// caseID is zero outside a case.
+func (r *Record) caseID() hotline.CaseID {
+	party, opener, _ := strings.Cut(r.Case, "/")
+	id, _ := strict.ID(opener)
+	return hotline.CaseID{Party: hotline.Party(party), ID: id}
 }
 
 // recordsOfNotes returns a record of the texts in each notebook, by case, and whether a text that
@@ -159,9 +190,9 @@ func visitTexts(v reflect.Value, visit func(string)) {
 	}
 }
 
-// estimateMemory estimates the bytes of memory that the record takes.
+// estimateMemory estimates the bytes of memory that the record takes without its list.
 func (r *Record) estimateMemory() int {
-	const fixed, network = 450, 32
+	const fixed, network = 520, 32
 	return fixed + len(r.Title) + len(r.Opening) + len(r.Text) + len(r.Normalized) + network*len(r.Networks) +
 		8*len(r.Observed)
 }

@@ -126,6 +126,8 @@ func TestCacheKeepsEveryField(t *testing.T) {
 	r.Index, r.Re, r.Unreadable, r.Nature, r.Incident, r.State = 300, "ab", true, 1, 2, 3
 	r.TLP = hotline.TLPRed
 	r.addObserved(r.Time, 0)
+	r.Round, r.IsSample = 5, true
+	r.List = List{File: "cd", state: listRead, tlp: hotline.TLPRed, v4: "1234", v6: "0123456789abcdef"}
 	for field, value := range reflect.ValueOf(*r).Fields() {
 		if value.IsZero() {
 			t.Errorf("set %s in this test, and add it to codec.record", field.Name)

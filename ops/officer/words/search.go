@@ -18,14 +18,14 @@ type Found struct {
 	Complete bool `json:"complete"`
 	// Unreadable counts the statements whose body did not open. Only their headers were searched.
 	Unreadable int `json:"unreadable"`
-	// Lists counts the lists of a flood's sources, if the query has an address. Only their samples
-	// were searched.
+	// Lists counts the lists of a flood's sources that could not be read, if the query has an
+	// address. Only their samples were searched.
 	Lists int `json:"lists,omitempty"`
 	// NotesUnread is set if the node did not show all internal notes.
 	NotesUnread bool `json:"notes_unread,omitempty"`
 }
 
-// Match is a case, or a statement outside any case, that matches every word of a query.
+// Match is a case, a flood or a statement outside any case that matches every word of a query.
 type Match struct {
 	Case       string             `json:"case,omitempty"` // PARTY/ID
 	Statement  string             `json:"statement"`      // the id of the first statement
@@ -41,6 +41,8 @@ type Match struct {
 	Retracted  bool               `json:"retracted"`
 	Excerpts   []Excerpt          `json:"excerpts,omitempty"`
 	Note       string             `json:"note,omitempty"` // a line of an internal note that matches
+	// Cases has the matching cases of a flood, if there are several. Case is one of them.
+	Cases []string `json:"cases,omitempty"`
 	// Opening is the first line of free text, and Event holds the newest coded facts, if any.
 	Opening string         `json:"opening,omitempty"`
 	Event   *hotline.Facts `json:"-"`
