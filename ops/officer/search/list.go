@@ -130,11 +130,14 @@ func (x *Index) DropListsOverLimit() {
 // countUnsearchedLists counts the lists that were not read, and those that a sample lacks.
 func (x *Index) countUnsearchedLists() (count int) {
 	hasList := map[string]bool{}
-	for i := range x.Records { // a list is logged after its sample, and so comes first
-		r := &x.Records[i]
-		if r.List.state != 0 {
+	for i := range x.Records { // a list may overtake its sample
+		if r := &x.Records[i]; r.List.state != 0 {
 			hasList[r.Re] = true
 		}
+	}
+
+	for i := range x.Records {
+		r := &x.Records[i]
 		if r.List.state == listUnread || r.List.state == listLeftOut || r.IsSample && !hasList[r.ID] {
 			count++
 		}

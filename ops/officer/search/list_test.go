@@ -42,6 +42,9 @@ func TestListsAreSearchedOrCounted(t *testing.T) {
 	if f := find(&Index{Records: x.Records[1:]}, "192.0.2.9"); f.Lists != 1 {
 		t.Errorf("a sample without its list: %+v", f)
 	}
+	if f := find(&Index{Records: []Record{x.Records[1], x.Records[0]}}, "192.0.2.9"); f.Lists != 1 {
+		t.Errorf("a list that came before its sample: %+v", f)
+	}
 
 	var sources []netip.Addr
 	for text := range strings.FieldsSeq("203.0.113.200 2001:db8::5 192.0.2.9 ::ffff:198.51.100.1 192.0.2.9") {
