@@ -73,6 +73,7 @@ type page struct {
 	Exercise                           string // set if the one case is not ACTUAL
 	Summary, SummaryBy                 string
 	About                              string   // the urgency, parties, stage and owner of the one case
+	Tickets                            []line   // of the one case
 	Warnings                           []string // what the report may lack
 	Brief                              []*section
 
@@ -159,6 +160,7 @@ func newPage(r *words.Report, b *codebook.Book) (*page, error) {
 		if t := p.flood(); t != nil {
 			p.Title, p.About = words.IsolateAddresses(t.Title), join(p.Status(c.Status)+" "+p.Precedence(t.Precedence), t.Route)
 		}
+		p.Tickets = p.ticketLines(c)
 		if c.Status != hotline.Actual {
 			p.Exercise = p.Status(c.Status)
 		}

@@ -113,6 +113,7 @@ func (p *page) appendix() (list []*section) {
 	r := p.report
 	if r.Since == 0 {
 		list = append(list, &section{ID: "addresses", Heading: p.Text("report.addresses"), Lines: p.addressLines(&r.Cases[0])})
+		list = append(list, &section{ID: "evidence", Heading: p.KindName(hotline.KindEvidence), Lines: p.exhibitLines(&r.Cases[0])})
 	}
 	if r.Notes {
 		notes := &section{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines()}
