@@ -60,7 +60,7 @@ func execute(a *cli.App, root *cobra.Command, args []string) int {
 	if question := help.DidYouMean(cmd, args); question != "" && code == exitUsage {
 		f.Next = question
 	}
-	f.Next = cmp.Or(a.AdviceOnAddressees(cmd), a.Command(f.Next))
+	f.Next = cmp.Or(a.AdviceOnAddressees(cmd), a.CompleteHint(f.Next))
 	f.Write(a.Err, asJSON && flagErr == nil)
 	return code
 }

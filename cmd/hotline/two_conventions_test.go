@@ -112,7 +112,7 @@ func TestCommandOfAPageLeadsToItsCause(t *testing.T) {
 	english := codebook.Open(codebook.English)
 	for _, key := range english.Keys() {
 		name, isPage := strings.CutPrefix(string(key), "page.")
-		if !isPage || !command.MatchString(english.Text(key)) {
+		if !isPage || !command.MatchString(english.Text(key, "command", "hotline ready")) {
 			continue
 		}
 		cause, known := causes[page.Event(name)]

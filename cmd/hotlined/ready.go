@@ -50,7 +50,7 @@ func newReadyCmd(path *string) *cobra.Command {
 			return err
 		}
 		return runFailure{fmt.Errorf("not-ready: findings: %d; fix the first, then run %s again",
-			len(report.Findings), instrument.InCommands("hotlined ready", cfg.Instrument))}
+			len(report.Findings), instrument.Command("hotlined", cfg.Instrument, "ready"))}
 	}
 	return cmd
 }

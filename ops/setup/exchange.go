@@ -37,6 +37,7 @@ type exchange struct {
 	drafter  hotline.Party
 	replaced *ceremony.ConventionDraft // the saved draft that the next save gives up, or nil
 	signed   bool                      // this run has signed the draft
+	packed   bool                      // this run has changed the file to send
 }
 
 // load reads the public folder, apart from the documents, which the folder has read.

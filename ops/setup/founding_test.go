@@ -474,3 +474,23 @@ func TestMailFilterRemovesTheKey(t *testing.T) {
 	a.run(w.saved(zipOf(signed)))
 	w.checkAgreed(1, all)
 }
+
+// Promise: the last signer has the file for the drafter before it starts a node or waits for a
+// line, which cannot work until the drafter has that file.
+func TestLastSignerPacksBeforeItStarts(t *testing.T) {
+	a, b := filepath.Join(t.TempDir(), "XA"), filepath.Join(t.TempDir(), "XB")
+	run(t, b, Answers{Party: "XB", Nodes: []string{"127.0.0.1:4872"}}, false)
+	drafter := Ceremony{Dir: a, People: &typists{fakePeople: fakePeople{t: t}, terminal: true}, Now: time.Now,
+		Given: Answers{Party: "XA", Nodes: []string{"127.0.0.1:4871"}, From: []string{filepath.Join(b, sendDir)}, NoStart: true},
+		Cost:  keys.TestnetCost()}
+	must(drafter.Run(t.Context()))
+
+	signer := Ceremony{Dir: b, Given: Answers{From: []string{filepath.Join(a, sendDir)}}, People: &fakePeople{t: t},
+		Now: time.Now, Cost: keys.TestnetCost(), Program: filepath.Join(b, "no-such-program")}
+	if _, err := signer.Run(t.Context()); err == nil {
+		t.Fatal("setup did not try to start the node")
+	}
+	if got := names(t, filepath.Join(b, sendDir)); !slices.Equal(got, []string{"XB-signed.zip"}) {
+		t.Errorf("the files to send are %q", got)
+	}
+}

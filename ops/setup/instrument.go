@@ -49,14 +49,20 @@ func (f *folder) useInstrument(name string) {
 	}
 }
 
-// InConvention returns the step with a convention's short name in our own party's commands.
-func (s Step) InConvention(name string) Step {
-	s.Text = instrument.InCommands(s.Text, name)
-	if !s.forAnotherParty {
-		s.Command = instrument.InCommands(s.Command, name)
+// command returns a command that our own people run under this convention. Commands of the root
+// key need no name, since they work on the party's folder.
+func (f *folder) command(program, arguments string) string {
+	name := cmp.Or(f.instrument, f.Given.Instrument)
+	if name == none {
+		name = ""
 	}
-	return s
+	return instrument.Command(program, name, arguments)
 }
+
+func (f *folder) hotline(arguments string) string  { return f.command("hotline", arguments) }
+func (f *folder) hotlined(arguments string) string { return f.command("hotlined", arguments) }
+
+func (f *folder) sudoHotlined(arguments string) string { return "sudo " + f.hotlined(arguments) }
 
 // serviceOf returns the name under which hotline node start installs one of our nodes.
 func (f *folder) serviceOf(node string) string { return instrument.Service(node, f.instrument) }

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/party/config"
+	"example.org/hotline/ops/party/instrument"
 )
 
 // editSettings changes the text of a node's configuration.
@@ -136,4 +137,42 @@ func TestOnlyASecondConventionGetsAName(t *testing.T) {
 	if !slices.ContainsFunc(changed.Next, func(s Step) bool { return strings.HasSuffix(s.Command, "@XA-1_nuclear") }) {
 		t.Errorf("the steps do not name the node's own service: %v", changed.Next)
 	}
+}
+
+// Promise: under a second convention, no command in the steps of a job lacks the convention's name.
+// That holds also if only an option gives the name.
+func TestStepsOfJobsNameTheConvention(t *testing.T) {
+	a, _ := setUp(t, false)
+	c := Ceremony{Dir: a, Given: Answers{Instrument: "nuclear"}, People: &fakePeople{t: t}, Now: time.Now,
+		Cost: keys.TestnetCost()}
+	check := func(changed *Changed, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var steps string
+		for _, step := range changed.Next {
+			steps += step.Text + "\n" + step.Command + "\n"
+		}
+		if strings.Contains(steps, "they run hotlined --instrument") {
+			t.Errorf("another party gets our name:\n%s", steps)
+		}
+		steps = strings.ReplaceAll(steps, "they run hotlined", "")
+		if !strings.Contains(steps, " --instrument nuclear ") || instrument.InCommands(steps, "nuclear") != steps {
+			t.Errorf("a command lacks the name:\n%s", steps)
+		}
+	}
+	check(c.AddOfficer("XA-L9=liaison", ""))
+	if err := os.WriteFile(filepath.Join(a, instrumentFile), []byte("nuclear\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c.Given.Instrument = ""
+	check(c.RemoveOfficers([]string{"XA-L9"}))
+	check(c.ReplaceNode(Replacement{Moves: "XA-1=192.0.2.9:4871"}))
+	c.Given.NodeKey = true
+	check(c.RotateKeys())
+	c.Given.NodeKey = false
+	check(c.AddNodes(Addition{Addresses: []string{"192.0.2.7:4000", "192.0.2.8:4000"},
+		Settings: filepath.Join(a, "XA-1"), WithoutChannels: true}))
+	check(c.RemoveNode("XA-3"))
 }

@@ -53,8 +53,6 @@ type Changed struct {
 type Step struct {
 	Text    string `json:"text"`
 	Command string `json:"command,omitempty"`
-
-	forAnotherParty bool // Command is run by people who do not know our short name
 }
 
 // runDirectoryChange carries out a guided change of the directory: it edits, previews, confirms and
@@ -210,15 +208,15 @@ func (f *folder) summarizeSignedDirectory() *Changed {
 	}
 	if !d.KeepsLog() {
 		r.Next = []Step{{Text: "Carry " + r.File + " to the officers' machine, and send it to the other parties. " +
-			"Each of them runs:", Command: "hotline documents import " + file}}
+			"Each of them runs:", Command: f.hotline("documents import " + file)}}
 		if f.instrument != "" {
 			r.Next[0].Text = "The option --instrument below is only for your own officers. " + r.Next[0].Text
 		}
 		return r
 	}
 	r.Next = []Step{{Text: "Carry " + r.File + " to the machine of a running node. The group passes it on to " +
-		"the other parties and to the desks. A technician's desk takes it too, with hotline documents import, " +
-		"which is the only way in a network of testnet. On the node, run:",
-		Command: "sudo hotlined import " + file}}
+		"the other parties and to the desks. A technician's desk takes it too, with " + f.hotline("documents import") +
+		", which is the only way in a network of testnet. On the node, run:",
+		Command: f.sudoHotlined("import " + file)}}
 	return r
 }

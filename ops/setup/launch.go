@@ -15,8 +15,9 @@ import (
 // launch takes a party from its finished folders to working lines.
 type launch struct {
 	*folder
-	next           []Step // what people do after the run
-	desksSendLists bool   // next says that the first desk sends the party's lists
+	next           []Step          // what people do after the run
+	unaware        []hotline.Party // these cannot answer before they have our file
+	desksSendLists bool            // next says that the first desk sends the party's lists
 }
 
 func (l *launch) advise(text, command string) {
@@ -101,5 +102,5 @@ func (l *launch) adviseFirstDesks() {
 			"Hand over its passphrase separately. The first desk offers to send your number, your networks and a TEST. "+
 			"Each officer runs:", "hotline console FOLDER")
 	}
-	l.advise("At a desk, check that nothing is missing:", "hotline ready")
+	l.advise("At a desk, check that nothing is missing:", l.hotline("ready"))
 }

@@ -53,13 +53,33 @@ func (l *launch) testLines(ctx context.Context, r *Result) error {
 		l.People.Tell("    No operator's key is here. Any officer tests the line: hotline --home HOME line PARTY --test")
 		return nil
 	}
+	testCommand := func(p hotline.Party) string {
+		return fmt.Sprintf("hotline --home %s line %s --test", strict.Shell(home), p)
+	}
+	var aware, unaware []hotline.Party
+	for _, p := range lines {
+		if slices.Contains(l.unaware, p) {
+			unaware = append(unaware, p)
+			l.advise(fmt.Sprintf("When %s runs, test the line:", p), testCommand(p))
+		} else {
+			aware = append(aware, p)
+		}
+	}
+	if unaware != nil {
+		r.Waits = "No line to " + listParties(unaware) + " can work before your file has arrived."
+		l.People.Tell("    The test of the line to %s must wait.", listParties(unaware))
+	}
+	if aware == nil {
+		return nil
+	}
+
 	s, err := l.openDesk(ctx, home)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	for _, p := range lines {
-		command := fmt.Sprintf("hotline --home %s line %s --test", strict.Shell(home), p)
+	for _, p := range aware {
+		command := testCommand(p)
 		err := l.testLine(ctx, s, p, r)
 		if hotline.CodeOf(err) == hotline.CodeConvention { // we do not take part yet
 			l.People.Tell("    No line is tested: %s.", fault.Explain(err).Text)

@@ -208,10 +208,10 @@ func (j *nodeJobs) moveInstructions(path string) []Step {
 			Command: "systemctl restart hotlined@" + j.serviceOf(n.Name)})
 	}
 	steps := []Step{firewallStep(moving...)}
-	check := Step{Text: "On a node, check until no finding names a node or a line:", Command: "sudo hotlined ready"}
+	check := Step{Text: "On a node, check until no finding names a node or a line:", Command: j.sudoHotlined("ready")}
 	if 2*len(staying) > len(nodes) {
 		steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the machine of %s. The group passes it on to the other "+
-			"parties and to the desks. Run there:", path, staying[0]), Command: "sudo hotlined import " + filepath.Base(path)})
+			"parties and to the desks. Run there:", path, staying[0]), Command: j.sudoHotlined("import " + filepath.Base(path))})
 		return slices.Concat(steps, restarts, []Step{check})
 	}
 	steps = append(steps, Step{Text: fmt.Sprintf("Copy %s into the folder %s of every node, and of every desk. "+

@@ -181,10 +181,25 @@ func (x *exchange) documentsOfRound(reader hotline.Party) [][]byte {
 	return list
 }
 
+// packBeforeStart packs the file to send. It returns the parties that cannot answer our nodes yet,
+// because they lack a document that this run has completed.
+func (x *exchange) packBeforeStart() (unaware []hotline.Party, err error) {
+	m := x.progress(nil).next()
+	file, err := x.pack(m.stage)
+	if err != nil || x.wasSetUp || len(m.sendTo) == 0 {
+		return nil, err
+	}
+	x.People.Tell("    %s is ready for %s.", file, listParties(m.sendTo))
+	if x.signed {
+		return x.docs.Parties(), nil
+	}
+	return m.sendTo, nil
+}
+
 // nextSteps packs the file to send, and says where it goes and which command follows.
 func (x *exchange) nextSteps(tested []string) ([]Step, error) {
 	m := x.progress(tested).next()
-	file, isNew, err := x.pack(m.stage)
+	file, err := x.pack(m.stage)
 	if err := cmp.Or(err, x.saveNotes()); err != nil {
 		return nil, err
 	}
@@ -195,7 +210,7 @@ func (x *exchange) nextSteps(tested []string) ([]Step, error) {
 	var steps []Step
 	if len(m.sendTo) > 0 {
 		// More signatures change the drafter's file, but nobody needs it again for that.
-		steps = x.stepsToSend(file, m.sendTo, x.signed || isNew && m.stage != stageDraft && x.draft == nil)
+		steps = x.stepsToSend(file, m.sendTo, x.signed || x.packed && m.stage != stageDraft && x.draft == nil)
 	}
 	if v := x.docs.Convention(); v != nil && m.stage == stageDraft {
 		steps = append(steps, Step{Text: "A new party will ask you for the convention's id:", Command: inGroups(v.ID)})
@@ -208,7 +223,7 @@ func (x *exchange) nextSteps(tested []string) ([]Step, error) {
 	}
 	if x.currentVersion() == 1 && len(x.lateDirectories) > 0 {
 		steps = append(steps, Step{Text: "If your nodes' folders have left already, carry these files from " +
-			x.pathInFolder(PublicDir) + " to a technician's desk:", Command: "hotline documents import " + strings.Join(x.lateDirectories, " ")})
+			x.pathInFolder(PublicDir) + " to a technician's desk:", Command: x.hotline("documents import " + strings.Join(x.lateDirectories, " "))})
 	}
 	if len(m.await) > 0 {
 		text := "Wait for the next file of " + listParties(m.await) + ". "
@@ -256,39 +271,40 @@ func (x *exchange) stepsToImport(s stage) []Step {
 	if documents == nil || v.Version == 1 {
 		return nil
 	}
-	command := "hotline documents import"
+	arguments := "documents import"
 	for _, raw := range documents {
-		command += " " + documentName(raw)
+		arguments += " " + documentName(raw)
 	}
+	command := x.hotline(arguments)
 	text := "Carry these files from " + x.pathInFolder(PublicDir) + " to a technician's desk, and import them. " +
 		"The nodes pass them on to all parties:"
 	othersImport := s != stageConvention || x.isNewMember(x.party) || !x.ourDirectory().KeepsLog()
 	if othersImport {
+		command = "hotline " + arguments // they do not know our name for the convention
 		text = "One of the earlier parties with nodes, usually the drafter, must import it. Ask whether its technician has run:"
 	}
 	begins := fmt.Sprintf("Version %d is valid", v.Version)
 	if x.isNewMember(x.party) {
 		begins = fmt.Sprintf("By version %d, %s takes part", v.Version, x.party)
 	}
-	steps := []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command,
-		forAnotherParty: othersImport}}
+	steps := []Step{{Text: begins + " from " + formatTime(v.ValidFrom) + ". " + text, Command: command}}
 	for _, m := range v.Parties {
 		getsLists := v.Suite >= hotline.Suite2 && v.Carries(hotline.KindContacts, hotline.Actual, x.party, m.Party)
 		if x.isNewMember(m.Party) && !x.isNewMember(x.party) && getsLists {
 			steps = append(steps, Step{Text: "From that day on, a liaison sends the new party your numbers and networks:",
-				Command: "hotline resend " + string(m.Party)})
+				Command: x.hotline("resend " + string(m.Party))})
 		}
 	}
 	return steps
 }
 
-// pack writes the party's file in place of the one before, and reports whether it has changed.
-func (x *exchange) pack(s stage) (path string, changed bool, err error) {
+// pack writes the party's file in place of the one before.
+func (x *exchange) pack(s stage) (path string, err error) {
 	out := parcel.Outgoing{Sender: x.party, Roots: x.rootKeys(), Draft: x.draft, Documents: x.docs.Raw(),
 		Pending: x.earlyDirectories()}
 	data, err := out.ZIP()
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	name := fmt.Sprintf("%s-%s", x.party, s)
 	if version := x.currentVersion(); version > 1 && s != stageKeys {
@@ -300,14 +316,15 @@ func (x *exchange) pack(s stage) (path string, changed bool, err error) {
 	dir := x.pathInFolder(sendDir)
 	path = filepath.Join(dir, name+".zip")
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, data) {
-		return path, false, nil
+		return path, nil
 	}
 	earlier, _ := fs.Glob(os.DirFS(dir), string(x.party)+"-*.zip") // the pattern is valid
 	for _, name := range earlier {
 		err = cmp.Or(err, os.Remove(filepath.Join(dir, name)))
 	}
 	if err := cmp.Or(err, os.MkdirAll(dir, 0o755)); err != nil {
-		return "", false, err
+		return "", err
 	}
-	return path, true, ceremony.ReplaceDraft(path, data)
+	x.packed = true
+	return path, ceremony.ReplaceDraft(path, data)
 }

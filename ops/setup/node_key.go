@@ -103,11 +103,11 @@ func (j *keyJobs) stepsForNodeKey(directoryFile string) []Step {
 	name := filepath.Base(directoryFile)
 	return []Step{
 		{Text: "No warning passes from the import until the restart. As soon as node-key-replaced no longer says " +
-			"to wait, go on:", Command: "sudo hotlined ready"},
+			"to wait, go on:", Command: j.sudoHotlined("ready")},
 		{Text: "Restart the node, which takes its new key:",
 			Command: "sudo systemctl restart hotlined@" + j.serviceOf(j.ourDirectory().Nodes[0].Name)},
 		{Text: "Each party that line-down names after a minute lacks the directory. Send it " + name +
-			", so that they run hotlined import:", Command: "sudo hotlined ready"},
+			", so that they run hotlined import:", Command: j.sudoHotlined("ready")},
 		{Text: "Bring " + name + " to each desk that no longer reaches the node. Run there:",
-			Command: "hotline documents import " + name}}
+			Command: j.hotline("documents import " + name)}}
 }

@@ -27,7 +27,7 @@ func firewallStep(nodes ...hotline.Node) Step {
 func (j *nodeJobs) importOnNodeStep(path, node string) Step {
 	return Step{Text: fmt.Sprintf("Carry %s to the machine of %s, or of another node that stays. "+
 		"The group passes it on to the other parties and to the desks. Run there as root:", path, node),
-		Command: "hotlined import " + filepath.Base(path) + " --config " + j.packagedConfigOf(node)}
+		Command: j.hotlined("import " + filepath.Base(path) + " --config " + j.packagedConfigOf(node))}
 }
 
 func (j *nodeJobs) stepsToStartNewNode(n *hotline.Node) ([]Step, error) {
@@ -50,8 +50,12 @@ func (j *nodeJobs) stopNodeStep(node string) Step {
 		Command: "systemctl disable --now hotlined@" + j.serviceOf(node)}
 }
 
-var connectDesksStep = Step{Text: "A desk learns of a new node only from a node that it knows. " +
-	"Have every officer connect once, also those who are off duty:", Command: "hotline status"}
+const connectDesks = "A desk learns of a new node only from a node that it knows. " +
+	"Have every officer connect once, also those who are off duty:"
+
+func (j *nodeJobs) connectDesksStep() Step {
+	return Step{Text: connectDesks, Command: j.hotline("status")}
+}
 
 var wipeDiskStep = Step{Text: "Wipe the old disk. If it may be in other hands, go on with KEYS.md, " +
 	"A node's disk is in other hands."}

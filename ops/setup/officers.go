@@ -75,13 +75,13 @@ func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, err
 	if j.directoryFile.Post == "" && !j.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "On the same node, say how " + name + " is woken, unless that stays as it " +
 			"is. Name a page channel, such as phone. Every node takes it over, without a restart:",
-			Command: "sudo hotlined address " + name + " CHANNEL=ADDRESS --language en"})
+			Command: j.sudoHotlined("address " + name + " CHANNEL=ADDRESS --language en")})
 	}
 	r.Next = append(r.Next, j.officerFolderHandoverSteps(name)...)
 	if j.directoryFile.Post == "" && !j.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority puts them on the rota at the desk, or into the file, and runs:",
-			Command: "hotline ladder submit FILE"})
+			Command: j.hotline("ladder submit FILE")})
 	}
 	return r, nil
 }
@@ -121,7 +121,7 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 	if j.directoryFile.Post == "" {
 		r.Next = append(r.Next, Step{Text: "The import says if the ladder still names " + strings.Join(names, ", ") +
 			". Until it is corrected, a rung without anybody pages all who can act. " +
-			"An authority changes the rota at the desk, or the ladder's file, and runs:", Command: "hotline ladder submit FILE"})
+			"An authority changes the rota at the desk, or the ladder's file, and runs:", Command: j.hotline("ladder submit FILE")})
 	}
 	for _, name := range names {
 		r.Next = append(r.Next, j.stepsInOtherConventions(name, "remove", "")...)

@@ -55,7 +55,7 @@ func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (
 	}
 	changed.Next = []Step{{Text: "Carry the folder " + j.pathInFolder(PublicDir) +
 		" to the node on which the recovery began, and run there, with the same --config as before:",
-		Command: "hotlined recover --config " + node + "/" + ConfigFile + " --documents " + PublicDir}}
+		Command: j.hotlined("recover --config " + node + "/" + ConfigFile + " --documents " + PublicDir)}}
 	changed.Next = append(changed.Next, j.stepsForMissingGroupKeys()...)
 	changed.Next = append(changed.Next, j.stepsForDroppedDestructions()...)
 	return changed, nil

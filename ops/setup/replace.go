@@ -204,7 +204,7 @@ func (j *nodeJobs) replacementInstructions(name string) ([]Step, error) {
 	}
 	steps = append(steps, start...)
 	steps = append(steps, Step{Text: "Check until no finding names " + name + " or " + next.Name + ":",
-		Command: "hotlined ready --config " + j.packagedConfigOf(next.Name)}, connectDesksStep)
+		Command: j.hotlined("ready --config " + j.packagedConfigOf(next.Name))}, j.connectDesksStep())
 	if old.Addr != next.Addr {
 		// Stop the old node last: the group may need its vote until the new node can vote.
 		steps = append(steps, j.stopNodeStep(name))

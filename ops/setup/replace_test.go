@@ -75,7 +75,7 @@ func TestNewNodeInheritsSettings(t *testing.T) {
 	}
 	for range 2 {
 		r := replace(Replacement{Node: "xb-1", Settings: brought})
-		steps := formatSteps(r.Next, "")
+		steps := formatSteps(r.Next)
 		for _, want := range []string{"at 192.0.2.2:4000", "/etc/secrets/alerts", "/var/log/eve.json", "hotline node start XB-4\n"} {
 			if r.Number != 2 || !strings.Contains(steps, want) || strings.Contains(steps, "channel hook") {
 				t.Errorf("directory %d, want %q in %s", r.Number, want, steps)

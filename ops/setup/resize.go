@@ -151,7 +151,7 @@ func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort) ([]Step, err
 		}
 	}
 	check := Step{Text: "At a desk, check until each node is a voter. Only then is the change complete:",
-		Command: "hotline node list"}
+		Command: j.hotline("node list")}
 	var added, earlier []hotline.Node
 	for _, n := range d.Nodes {
 		isNamed := slices.ContainsFunc(addresses, func(a netip.AddrPort) bool { return a.String() == n.Addr })
@@ -173,7 +173,7 @@ func (j *nodeJobs) additionInstructions(addresses []netip.AddrPort) ([]Step, err
 		steps = append(steps, start...)
 	}
 	steps = append(steps, check, Step{Text: "If a node stays without a vote, this says why. For a wrong address, " +
-		"run hotline node replace NODE --addr ADDRESS here:", Command: "hotline ready"}, connectDesksStep)
+		"run hotline node replace NODE --addr ADDRESS here:", Command: j.hotline("ready")}, j.connectDesksStep())
 	// An error only drops this step, because the folder may have left for its machine.
 	cfg, _, err := readNodeConfig(j.pathInFolder(added[0].Name, ConfigFile))
 	if err == nil && len(earlier) == 1 && cfg.Group.DiskWait.Duration >= onlyNodeDiskWait {
@@ -231,10 +231,10 @@ func (j *nodeJobs) stepsToFinishAddition(leaving, removalPath string) []Step {
 		return []Step{
 			{Text: fmt.Sprintf("If %[1]s does not vote yet, do NOT import this directory yet. First take the steps for "+
 				"adding %[1]s: import %[2]s on %[3]s, and start %[1]s. Wait until this shows it as a voter:",
-				n.Name, j.pathOfDirectory(both), leaving), Command: "hotline node list"},
-			connectDesksStep,
+				n.Name, j.pathOfDirectory(both), leaving), Command: j.hotline("node list")},
+			j.connectDesksStep(),
 			{Text: "The other parties must have connected too. On " + n.Name + ", wait until this names no line-down:",
-				Command: "hotlined ready --config " + j.packagedConfigOf(n.Name)},
+				Command: j.hotlined("ready --config " + j.packagedConfigOf(n.Name))},
 			{Text: "Carry " + removalPath + " there. Go on only when this prints no WARNING:",
 				Command: j.importOnNodeStep(removalPath, n.Name).Command + " --dry-run"}}
 	}
@@ -248,13 +248,13 @@ func (j *nodeJobs) removalInstructions(name, path string) []Step {
 	}
 	steps := []Step{{Text: "At a desk, check that the nodes that stay are up: " + strings.Join(staying, ", ") +
 		". If a node that you removed earlier is still a voter, finish that removal first:",
-		Command: "hotline node list"}}
+		Command: j.hotline("node list")}}
 	steps = append(j.stepsToFinishAddition(name, path), steps...)
 	return append(steps,
 		Step{Text: "If " + name + " has [[sensor]] or [envelopes] in its " + ConfigFile + ", set them up on a node that stays."},
 		j.importOnNodeStep(path, staying[0]),
 		Step{Text: "Keep " + name + " running, and remove no other node, until this no longer shows it as a voter:",
-			Command: "hotline node list"},
+			Command: j.hotline("node list")},
 		j.stopNodeStep(name),
 		wipeDiskStep)
 }

@@ -169,7 +169,7 @@ func TestRemovalOfAnAddedNodeFinishesNoAddition(t *testing.T) {
 		return c.AddNodes(Addition{Addresses: []string{"192.0.2.7", "192.0.2.8"}, WithoutChannels: true})
 	})
 	removed := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveNode("XA-3") })
-	if slices.Contains(removed.Next, connectDesksStep) {
+	if slices.Contains(removed.Next, Step{connectDesks, "hotline status"}) {
 		t.Errorf("the steps are %v", removed.Next)
 	}
 }
@@ -196,7 +196,7 @@ func TestAdditionAndRemovalInOneSitting(t *testing.T) {
 	holds("XA-2", 2)
 	holds("XA-O1", 2)
 	holds(kitDir+"/XA-2", 3)
-	if !strings.Contains(removed.Next[0].Text, "directory-XA-2.cbor") || !slices.Contains(removed.Next, connectDesksStep) {
+	if !strings.Contains(removed.Next[0].Text, "directory-XA-2.cbor") || !slices.Contains(removed.Next, Step{connectDesks, "hotline status"}) {
 		t.Errorf("the steps of the removal are %v", removed.Next)
 	}
 

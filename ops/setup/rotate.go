@@ -46,8 +46,8 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 	add := Step{
 		Text: "Carry the folder " + set + " to the machine of every node. It holds private keys: erase the medium " +
 			"afterwards. Run on each:",
-		Command: "sudo hotlined keys add " + strict.Shell(filepath.Base(set))}
-	check := []Step{{Text: "Check the party. No node needs a restart:", Command: "sudo hotlined ready"}}
+		Command: j.sudoHotlined("keys add " + strict.Shell(filepath.Base(set)))}
+	check := []Step{{Text: "Check the party. No node needs a restart:", Command: j.sudoHotlined("ready")}}
 	leaves := "This command leaves the nodes' TLS keys and the secrets of the page channels. With those, a copy of a " +
 		"node's disk still fetches the log, suspends officers and gives false receipts. If there may be such a copy, " +
 		"follow KEYS.md, A node's disk is in other hands."
@@ -59,7 +59,7 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 	r.Next = slices.Concat([]Step{add, j.stepForOutsideWitnesses()}, r.Next, check, []Step{
 		{Text: "Renew the copy of " + j.pathInFolder(kitDir) + " in the safe: no backup of a node holds keys."},
 		{Text: "Each party accepts the old keys until it gets a statement under the new ones. At a desk, run:",
-			Command: "hotline send text --to all --status TEST --text 'Our keys have changed.'"},
+			Command: j.hotline("send text --to all --status TEST --text 'Our keys have changed.'")},
 		{Text: leaves}})
 	return r, nil
 }
@@ -174,7 +174,7 @@ func (c *Ceremony) OrderSealingKeyDestroyed(directoryNumber uint64) (*Changed, e
 	}
 	r.Next = append(r.Next,
 		Step{Text: "Each node removes the key within seconds. After half a minute this must name no key-not-destroyed:",
-			Command: "sudo hotlined ready"},
+			Command: j.sudoHotlined("ready")},
 		Step{Text: "Then remove the copies on this machine:", Command: name + " --finish --dir " + strict.Shell(j.Dir)})
 	return r, nil
 }

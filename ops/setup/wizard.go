@@ -78,15 +78,14 @@ func (w *wizard) run(ctx context.Context) (*Result, error) {
 		return r, err
 	}
 	next, err := w.exchange.nextSteps(r.Tested)
-	r.Next = formatSteps(append(next, w.launch.next...), w.instrument)
+	r.Next = formatSteps(append(next, w.launch.next...))
 	return r, err
 }
 
 // formatSteps numbers the steps, and sets each command apart so that it can be copied.
-func formatSteps(steps []Step, instrument string) string {
+func formatSteps(steps []Step) string {
 	var parts []string
 	for i, step := range steps {
-		step = step.InConvention(instrument)
 		parts = append(parts, fmt.Sprintf("%d. %s", i+1, step.Text))
 		if step.Command != "" {
 			parts = append(parts, "    "+strings.ReplaceAll(step.Command, "\n", "\n    "))
@@ -143,7 +142,13 @@ func (w *wizard) runSteps(ctx context.Context, r *Result) error {
 			return w.handout.updateCopies()
 		}},
 		{"Checklist", w.handout.writeChecklist},
-		{"Start", unlessRunning(w.launch.startSingleNode)},
+		{"Start", unlessRunning(func(ctx context.Context, r *Result) (err error) {
+			// Others wait for our file, so it comes before all that can fail or take time.
+			if w.launch.unaware, err = w.exchange.packBeforeStart(); err != nil {
+				return err
+			}
+			return w.launch.startSingleNode(ctx, r)
+		})},
 		{"Line test", unlessRunning(w.launch.testLines)},
 		{"Numbers and networks", unlessRunning(w.launch.sendLists)},
 	}

@@ -28,7 +28,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/party/instrument"
 )
 
 // Event is the reason for a notice. A page about an item that is no duty has the item's cause as
@@ -54,6 +53,8 @@ const (
 	SensorHit Event = "sensor-hit"
 	// Telephone asks for a call to a party that has not acknowledged a statement.
 	Telephone Event = "telephone"
+	// amended tells of a new version of the convention.
+	amended Event = "amendment"
 )
 
 // Notice is the content of one page, which a channel sends to the party's alarm system.
@@ -121,7 +122,6 @@ func (n *Notice) Line() string {
 	if id := n.shortID(); id != "" {
 		line += " (id " + id + ")"
 	}
-	line = instrument.InCommands(line, n.instrument)
 	return toPrintableASCII(n.withRemarks(codebook.Open(codebook.English), line))
 }
 
@@ -143,9 +143,9 @@ func (n *Notice) describeEvent() string {
 	case Fault:
 		return fmt.Sprintf("hotline %s: page channel %s of node %s fails its test", party, n.Channel, n.Node)
 	case NotReady:
-		return fmt.Sprintf("hotline %s needs a technician (%s): run hotline ready", party, n.Duty)
+		return fmt.Sprintf("hotline %s needs a technician (%s): run %s", party, n.Duty, n.command())
 	case Suspended:
-		return fmt.Sprintf("hotline %s: an authority has suspended a key: run hotline ready", party)
+		return fmt.Sprintf("hotline %s: an authority has suspended a key: run %s", party, n.command())
 	case Over:
 		b.WriteString("OVER ")
 	case Due, "":

@@ -24,7 +24,7 @@ func (n *Notice) formatSentence(r recipient) string {
 		who = b.List(r.officers)
 	}
 	who = n.withInstrument(who)
-	what := instrument.InCommands(n.actionText(b), n.instrument)
+	what := n.actionText(b)
 	if id := n.shortID(); id != "" {
 		what = b.Text("page.statement", "what", what, "id", id)
 	}
@@ -86,7 +86,15 @@ func (n *Notice) actionText(b *codebook.Book) string {
 		name = "duty-towards"
 	}
 	return b.Text(codebook.Key("page."+name), "peer", string(n.Peer), "duty", b.Word("duty", n.Duty),
-		"channel", n.Channel, "node", n.Node)
+		"channel", n.Channel, "node", n.Node, "command", n.command())
+}
+
+// command returns the command that shows the cause of a notice, if that is no duty.
+func (n *Notice) command() string {
+	if n.Event == amended {
+		return instrument.Command("hotline", n.instrument, "documents")
+	}
+	return instrument.Command("hotline", n.instrument, "ready")
 }
 
 // formatDue returns the deadline in UTC, with its date unless that is the day of the attempt.

@@ -22,16 +22,20 @@ func (d *Deck) headerLines(title string) []string {
 	return append(lines, "")
 }
 
-// withInstrument adds the convention to the commands in lines of our own, and breaks those that
-// become too wide.
-func (d *Deck) withInstrument(lines ...string) (named []string) {
+// command returns the command with these arguments under the deck's convention.
+func (d *Deck) command(arguments string) string {
+	return instrument.Command("hotline", d.Instrument, arguments)
+}
+
+func (d *Deck) commandLine(arguments string) string { return "     " + d.command(arguments) }
+
+// fit breaks the lines that the name of the convention has made too wide.
+func (d *Deck) fit(lines ...string) (named []string) {
 	if d.Instrument == "" {
 		return lines
 	}
 	for _, line := range lines {
-		isCommand := strings.HasPrefix(line, "     hotline ")
-		line = instrument.InCommands(line, d.Instrument)
-		if !isCommand {
+		if !strings.HasPrefix(line, d.commandLine("")) {
 			named = append(named, wrapLine(line, "   ")...)
 			continue
 		}
@@ -50,39 +54,39 @@ func (d *Deck) withInstrument(lines ...string) (named []string) {
 func (d *Deck) plainTextDutyCard() Card {
 	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.named(d.Self))
 	t := d.terms()
-	lines := append(d.headerLines(title), d.withInstrument(
+	lines := append(d.headerLines(title), d.fit(
 		"1. LOOK. Is it [!] ACTUAL, [~] EXERCISE or [-] TEST? The same steps for each.",
-		"     hotline inbox",
-		"     hotline show ID",
+		d.commandLine("inbox"),
+		d.commandLine("show ID"),
 		"",
 		"2. SAY THAT A PERSON HAS IT. No more than that: neither agreement nor admission.",
-		"     hotline ack ID",
+		d.commandLine("ack ID"),
 		formatTimeLimits("   In time:", t.Acknowledge),
 		"   A watch-test is answered the same way: it asks for a person.",
 		"",
 		"3. IT IS OUR DETECTION. Judge it, then tell the parties concerned.",
-		"     hotline triage",
-		"     hotline adopt KEY",
+		d.commandLine("triage"),
+		d.commandLine("adopt KEY"),
 		formatTimeLimits("   Judge within", hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
-		"     hotline assess CASE --verdict notifiable --notify PARTY --answer ANSWERS \\",
+		d.commandLine("assess CASE --verdict notifiable --notify PARTY --answer ANSWERS \\"),
 		"       --nature NATURE --category CATEGORY --relation RELATION --state STATE",
-		"   ANSWERS: yes or no to each question of hotline documents, as yes,no,yes,yes.",
-		"   The words for the other four: hotline assess --help",
-		"     hotline send alert CASE --releaser OFFICER",
+		"   ANSWERS: yes or no to each question of "+d.command("documents")+", as yes,no,yes,yes.",
+		"   The words for the other four: "+d.command("assess --help"),
+		d.commandLine("send alert CASE --releaser OFFICER"),
 		"   OFFICER reads the draft, signs and sends:",
-		"     hotline release ID",
+		d.commandLine("release ID"),
 		formatTimeLimits("   Alert within", t.Alert),
 		"",
 		"4. SOMEBODY ASKS. Send an interim reply rather than none; OFFICER releases it.",
-		"     hotline reply ID --disposition interim --releaser OFFICER --text TEXT",
+		d.commandLine("reply ID --disposition interim --releaser OFFICER --text TEXT"),
 		"",
 		"5. A LINE RINGS. Own tests are not answered, or theirs do not come.",
-		"     hotline line",
+		d.commandLine("line"),
 		"   Take the outage card of that party. The other side rings at the same minute.",
 		"",
 		"6. NO ANSWER FROM THE GROUP (exit code 4). Nothing is lost; ask again, same ids.",
-		"     hotline retry",
-		"     hotline status",
+		d.commandLine("retry"),
+		d.commandLine("status"),
 		"",
 		"NEVER answer for another officer, and never use a key that is not yours.",
 		"", "In our own house:")...)
@@ -91,31 +95,31 @@ func (d *Deck) plainTextDutyCard() Card {
 
 func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, d.named(p))
-	lines := append(d.headerLines(title), d.withInstrument(
+	lines := append(d.headerLines(title), d.fit(
 		"1. WHAT IS DEAD? Ours: call our own house below. Theirs, or the way between: 2.",
-		"     hotline status",
-		fmt.Sprintf("     hotline line %s", p),
+		d.commandLine("status"),
+		d.commandLine("line "+string(p)),
 		"   Statements wait, and go out when the line is back. Or carry them as files:",
-		fmt.Sprintf("     hotline envelope write %s DIR", p),
+		d.commandLine("envelope write "+string(p)+" DIR"),
 		"",
 		fmt.Sprintf("2. CALL %s, in this order, at these numbers only. If they call you: hang up", p),
 		"   and call back here. Never a number that the caller gives. "+Label.String())...)
 	lines = append(lines, d.phoneNumberLines(p)...)
 	lines = append(lines, d.formatAuthorizedOfficers(p)...)
-	lines = append(lines, d.withInstrument(
+	lines = append(lines, d.fit(
 		"",
 		"3. SAY: who you are by office, ACTUAL or EXERCISE, and then the fields in order:",
 		"   nature, category, relation, sectors, networks, state, what you ask; in codes.",
 		"   They read it back. Note UTC time and office: a warning, not a receipt.",
 		"",
 		"4. WHEN THE LINE IS BACK, enter what was said. A case that is not open yet:",
-		"     hotline adopt --detected TIME --text TEXT",
+		d.commandLine("adopt --detected TIME --text TEXT"),
 		"   Then judge the case and send the alert: step 3 of the duty card.",
 		"   What was agreed, for the record of both; a person there acknowledges it:",
-		fmt.Sprintf("     hotline send text --to %s --case CASE --text TEXT", p),
+		d.commandLine("send text --to "+string(p)+" --case CASE --text TEXT"),
 		"   with: by voice, TIME, office there, office here, what was agreed. Then see",
 		"   that it arrived and was acknowledged:",
-		"     hotline show ID",
+		d.commandLine("show ID"),
 		"",
 		"In our own house:")...)
 	return Card{Title: title, Lines: append(lines, d.phoneNumberLines(d.Self)...), about: p}
@@ -152,7 +156,7 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 			fmt.Sprintf("   Ask %s for one, and write it into that file.", p)}
 	}
 	if list == nil {
-		return d.withInstrument(fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile),
+		return d.fit(fmt.Sprintf("   NO NUMBER of %s is in %s: run %s.", p, ContactsFile, d.command("contacts fetch")),
 			fmt.Sprintf("   If that brings none, ask %s to send its contacts.", p))
 	}
 	return list

@@ -11,7 +11,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/party/instrument"
 )
 
 //go:embed sheets.html
@@ -79,7 +78,9 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 		}
 	}
 	for _, sheet := range view.Sheets {
-		sheet.addInstrument(d.Instrument)
+		if d.Instrument != "" {
+			sheet.Title += " · " + d.Instrument
+		}
 	}
 	t, err := template.New("sheets").Funcs(template.FuncMap{"say": newTranslator(b)}).Parse(page)
 	if err == nil {
@@ -105,11 +106,11 @@ func (d *Deck) dutyOfficerCard(b *codebook.Book) *cardLayout {
 		Printed: d.formatDateAndVersions(b),
 		Steps: []step{
 			{say("open"), []string{"hotline console"}},
-			{say("read"), []string{"hotline ack"}},
+			{say("read"), []string{d.command("ack")}},
 			{say("wake"), nil},
 			{say("own", "view", b.Text("write.title")), nil},
-			{say("warn"), []string{"hotline release"}},
-			{say("silent"), []string{"hotline retry", "hotline status"}},
+			{say("warn"), []string{d.command("release")}},
+			{say("silent"), []string{d.command("retry"), d.command("status")}},
 		},
 		Terms: []timeLimitRow{
 			limits(hotline.DutyAcknowledge, t.Acknowledge),
@@ -131,13 +132,13 @@ func (d *Deck) lineOutageCard(b *codebook.Book, p hotline.Party) *cardLayout {
 		Headline: say("dead"), Printed: d.formatDateAndVersions(b),
 		Voice: say("voices", "party", party),
 		Steps: []step{
-			{say("which"), []string{"hotline status", "hotline line " + party}},
+			{say("which"), []string{d.command("status"), d.command("line " + party)}},
 			{say("dial", "party", party), nil},
 			{say("speak", "actual", b.Status(hotline.Actual), "exercise", b.Status(hotline.Exercise),
 				"fields", b.List(fields)), nil},
-			{say("carry", "party", party), []string{fmt.Sprintf("hotline envelope write %s DIR", p)}},
-			{say("enter"), []string{"hotline adopt --detected TIME --text TEXT",
-				fmt.Sprintf("hotline send text --to %s --case CASE --text TEXT", p)}},
+			{say("carry", "party", party), []string{d.command("envelope write " + party + " DIR")}},
+			{say("enter"), []string{d.command("adopt --detected TIME --text TEXT"),
+				d.command("send text --to " + party + " --case CASE --text TEXT")}},
 		},
 		People: []partyContacts{d.contactsOf(b, p), d.contactsOf(b, d.Self)},
 	}
@@ -149,19 +150,6 @@ func (d *Deck) lineOutageCard(b *codebook.Book, p hotline.Party) *cardLayout {
 		s.Voices = append(s.Voices, roleOfficers{b.Word(codebook.Roles, string(v.role)), strings.Join(v.names, ", ")})
 	}
 	return s
-}
-
-// addInstrument adds the name of a convention to the title and the commands.
-func (s *cardLayout) addInstrument(name string) {
-	if name == "" {
-		return
-	}
-	s.Title += " · " + name
-	for _, step := range s.Steps {
-		for i, command := range step.Commands {
-			step.Commands[i] = instrument.InCommands(command, name)
-		}
-	}
 }
 
 // NeedsSmallFont reports whether the card has so many telephone numbers that they need a smaller

@@ -1,5 +1,5 @@
 // Package instrument tells the conventions of one party apart, mainly by the short name that the
-// party gives to each. [Check] says which names are allowed, and [Service] and [InCommands] put one
+// party gives to each. [Check] says which names are allowed, and [Service] and [Command] put one
 // to use.
 //
 // The name is local: it is signed nowhere, and is part of no key or id. Pages carry it, and not the
@@ -64,22 +64,30 @@ func InstalledService(node, name, dataDir string) string {
 	return Service(node, name)
 }
 
+// Command returns a command of hotline or hotlined that chooses a convention. The arguments begin
+// with the verb.
+func Command(program, name, arguments string) string {
+	if name == "" {
+		return program + " " + arguments
+	}
+	return program + " --instrument " + name + " " + arguments
+}
+
 // commands matches the commands that must choose among the conventions of a desk or a machine.
 // Those of the root key are missing, because they work on a party's folder, and so is console,
 // which shows all conventions.
-var commands = lazy.Regexp(`(` + atAnotherParty + `|` + endOfPath + `)?\b(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
+var commands = lazy.Regexp(`(` + endOfPath + `)?\b(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
 	`confirm|contacts|detect|documents|envelope|events|export|file|finding|inbox|inquire|ladder|line|lock|` +
 	`networks|node list|note|position|question|ready|recover finish|release|reply|resend|retract|retry|` +
 	`search|send|show|status|triage|warn|watch|withdraw)|` +
 	`hotlined (address|backup|check|import|keys|ready|recover|reload|restore|test-page))\b`)
 
-// atAnotherParty introduces a command for another party, which does not know our names.
-const atAnotherParty = "they run "
-
 // endOfPath matches what comes before a folder named hotline, as in "--home .config/hotline watch".
 const endOfPath = `[/\\.-]`
 
-// InCommands adds the option --instrument to the commands in a text that lack it.
+// InCommands adds the option --instrument to the commands in a text that lack it. It is for texts
+// whose author cannot know the name: findings, and the hints of errors. Code that knows the name
+// uses [Command].
 func InCommands(text, name string) string {
 	if name == "" {
 		return text
@@ -88,7 +96,8 @@ func InCommands(text, name string) string {
 		if !strings.HasPrefix(command, "hotline") {
 			return command
 		}
-		return strings.Replace(command, " ", " --instrument "+name+" ", 1)
+		program, verb, _ := strings.Cut(command, " ")
+		return Command(program, name, verb)
 	})
 }
 

@@ -7,7 +7,6 @@ func TestNameGoesOnlyIntoOurOwnCommands(t *testing.T) {
 	for text, want := range map[string]string{
 		"run hotline ready":                       "run hotline --instrument nuclear ready",
 		"(hotlined check)":                        "(hotlined --instrument nuclear check)",
-		"they run hotlined import":                "",
 		"hotline --instrument nuclear ready":      "",
 		"hotline --home /a/.config/hotline watch": "",
 		`hotline --home C:\Users\a\hotline warn`:  "",

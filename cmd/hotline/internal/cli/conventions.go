@@ -68,8 +68,14 @@ func nameWithin(root, homeDir string) string {
 	return all[own].Name
 }
 
-// Command adds the chosen convention to the commands in a text of our own.
-func (a *App) Command(text string) string { return instrument.InCommands(text, a.Instrument) }
+// Command returns the command with these arguments under the chosen convention.
+func (a *App) Command(arguments string) string {
+	return instrument.Command("hotline", a.Instrument, arguments)
+}
+
+// CompleteHint adds the chosen convention to the commands in a hint that comes from a node, or from
+// a package that does not know the convention's name.
+func (a *App) CompleteHint(text string) string { return instrument.InCommands(text, a.Instrument) }
 
 // AdviceOnAddressees returns the next step if --to names a state that is only in another of the
 // officer's conventions, and otherwise "".

@@ -145,7 +145,7 @@ func (a *App) ReaderCodebook() *codebook.Book {
 		if a.book, err = card.NamedBook(a.Home, l); err != nil {
 			a.PrintWarning(err)
 		}
-		a.book = codebook.WithCommands(a.book, a.Command)
+		a.book = codebook.WithCommands(a.book, a.CompleteHint)
 	}
 	return a.book
 }

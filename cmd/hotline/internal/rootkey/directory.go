@@ -42,6 +42,7 @@ func newDirectoryUpdateCmd(a *cli.App) *cobra.Command {
 		if c.Given.Source, err = passphraseFlagValue(a, cmd); err != nil {
 			return err
 		}
+		c.Given.Instrument = a.Instrument
 		r, err := c.UpdateFolder(args[0])
 		if err != nil {
 			return err

@@ -30,7 +30,7 @@ func configureSetupJobCmd(a *cli.App, cmd *cobra.Command,
 	cost := addKDFFlag(cmd)
 	cmd.Long += jobHelp
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		c.Cost = *cost
+		c.Cost, c.Given.Instrument = *cost, a.Instrument
 		if c.Given.Source, err = passphraseFlagValue(a, cmd); err != nil {
 			return err
 		}
@@ -45,9 +45,6 @@ func configureSetupJobCmd(a *cli.App, cmd *cobra.Command,
 
 // printSteps prints what a job has done, and what people do next.
 func (p *prompter) printSteps(r *setup.Changed, done string) error {
-	for i, step := range r.Next {
-		r.Next[i] = step.InConvention(p.Instrument)
-	}
 	return p.PrintJSONOrText(r, func(w io.Writer) {
 		fmt.Fprintf(w, "\n%s Next:\n", done)
 		for i, step := range r.Next {

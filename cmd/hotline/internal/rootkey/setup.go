@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/party/instrument"
 	"example.org/hotline/ops/setup"
 )
 
@@ -143,13 +142,14 @@ func (p *prompter) AtTerminal() bool { return !p.yes && p.IsInteractive() }
 // AgreesToAll reports whether nobody sees the questions.
 func (p *prompter) AgreesToAll() bool { return p.yes }
 
-// Tell prints progress. With --json the standard output holds the result alone.
+// Tell prints progress. With --json the standard output holds the result alone. The text may
+// quote an error, or what hotlined has printed.
 func (p *prompter) Tell(format string, args ...any) {
 	w := p.Out
 	if p.JSON {
 		w = p.Err
 	}
-	fmt.Fprintln(w, p.wrapToTerminal(instrument.InCommands(fmt.Sprintf(format, args...), p.Instrument)))
+	fmt.Fprintln(w, p.wrapToTerminal(p.CompleteHint(fmt.Sprintf(format, args...))))
 }
 
 // UseInstrument puts the short name of the folder's convention into the commands that are printed

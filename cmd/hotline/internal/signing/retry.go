@@ -55,7 +55,7 @@ func resubmitPending(ctx context.Context, s *cli.Session) error {
 	err := s.PrintJSONOrText(words.JSONValue(places), func(w io.Writer) {
 		for _, v := range places {
 			if v.Index == 0 {
-				fmt.Fprintf(w, "%s is a draft: %s lists the drafts that wait\n", v.ID, s.Command("hotline release"))
+				fmt.Fprintf(w, "%s is a draft: %s lists the drafts that wait\n", v.ID, s.Command("release"))
 				continue
 			}
 			fmt.Fprintf(w, "%s is entry %d of the log, %s\n", v.ID, v.Index, prose.Clock(v.Time))

@@ -407,7 +407,7 @@ func showSentWarning(s *cli.Session, w *officer.Warning, r *review.Review, sent 
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		if len(sent) == 0 {
 			cli.WriteWrappedText(p, p.Text("write.warn-complete"))
-			cli.WriteWrappedText(p, p.Text("write.warn-again", "withdraw", s.Command("hotline withdraw"),
+			cli.WriteWrappedText(p, p.Text("write.warn-again", "withdraw", s.Command("withdraw"),
 				"option", "--detected"))
 		}
 		for _, step := range all {

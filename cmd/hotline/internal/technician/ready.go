@@ -140,7 +140,7 @@ func checkLost(ctx context.Context, report *ready.Report, s *cli.Session) {
 
 // addFinding adds what only this desk can see.
 func addFinding(report *ready.Report, s *cli.Session, f ready.Finding) {
-	f.Fix = instrument.InCommands(f.Fix, s.App.Instrument)
+	f.Fix = s.CompleteHint(f.Fix)
 	report.Ready = false
 	report.Findings = words.WorstFirst(slices.Insert(report.Findings, 0, f))
 }
@@ -182,7 +182,7 @@ func reportForUnreachableGroup(a *cli.App, err error) *ready.Report {
 	default:
 		return nil
 	}
-	f.Fix = instrument.InCommands("run hotlined ready on a node's machine", a.Instrument)
+	f.Fix = "run " + instrument.Command("hotlined", a.Instrument, "ready") + " on a node's machine"
 	report := new(ready.Report)
 	if settings, documents, err := officer.Load(a.Home); err == nil {
 		report.Party = hotline.Party(settings.Party)

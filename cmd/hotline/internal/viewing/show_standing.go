@@ -236,7 +236,7 @@ func writeVictimsWords(s *cli.Session, p *terminal.Sheet, attacks []casefile.Att
 			lines = append(lines, p.Formatter().Labelled(w.Word.TLP, line))
 		}
 		if w.Victim == s.Party() && w.Sealed() {
-			commands = append(commands, fmt.Sprintf("hotline inquire --case %s --to %s --request stop --question TEXT",
+			commands = append(commands, fmt.Sprintf("inquire --case %s --to %s --request stop --question TEXT",
 				w.About.ID.Short(), w.Other))
 		}
 	}
