@@ -16,7 +16,14 @@ import (
 
 // Promise: at a terminal the officer is asked for every choice, can open and untick a state, and
 // signs once. The releaser finds the act in the menu.
-func TestFloodAtATerminal(t *testing.T) {
+func TestFloodAtATerminal(t *testing.T) { playFloodAtATerminal(t, "--by-state") }
+
+// Promise: an ordinary request with the sources of two states leads to the same questions.
+func TestRequestLeadsIntoAFlood(t *testing.T) {
+	playFloodAtATerminal(t, "--to", "XB,XC", "--question", "Please stop it.")
+}
+
+func playFloodAtATerminal(t *testing.T, flags ...string) {
 	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
 	net, dir := startParties(t, 3), t.TempDir()
@@ -39,7 +46,7 @@ func TestFloodAtATerminal(t *testing.T) {
 	must(t, os.WriteFile(log, []byte(lines), 0o600))
 
 	s := newTerminalSession(t, program, xa.Officer("O1"))
-	end := s.start("inquire", "--by-state", "--observations", log)
+	end := s.start(append([]string{"inquire", "--observations", log}, flags...)...)
 	s.press("passphrase: ", network.Passphrase+"\n")
 	s.press("When did the attack begin?", "2026-01-31 09:00\n") // after the log's end
 	s.press("Until when", "\n")

@@ -50,10 +50,11 @@ const (
 
 // Sources counts what the newest round of an attack names, with its list.
 type Sources struct {
-	Count   uint64 `json:"count"`
+	history.SourceCount
 	First   uint64 `json:"first_round,omitempty"` // if it differs
-	Pairs   bool   `json:"pairs,omitempty"`       // of source and target
 	Partial bool   `json:"partial,omitempty"`     // some statements were not read, or have a stricter label
+
+	first history.SourceCount
 }
 
 // Deadline is the earliest of the open duties of one kind between us and a state.
@@ -156,28 +157,10 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 		return x.Body == nil || labelOf(x.TLP) < label
 	})
 	c.Partial = len(lists) < len(a.Lists)
-	if newest := history.NewestRound(f, lists); newest != nil {
-		c.Count, c.Pairs = history.SourceCount(history.TrafficOf(newest.Body))
-		first := slices.MinFunc(history.Rounds(f, lists),
-			func(x, y *casefile.Statement) int {
-				return cmp.Compare(history.LastTraffic(f, x), history.LastTraffic(f, y))
-			})
-		if count, _ := history.SourceCount(history.TrafficOf(first.Body)); count != c.Count {
-			c.First = count
-		}
-		return c
+	c.SourceCount, c.first = history.SourcesOfAttack(f, lists)
+	if c.first.Count != c.Count {
+		c.First = c.first.Count
 	}
-	named := map[string]bool{}
-	for _, x := range lists {
-		for _, source := range casefile.Listed(x.Body) {
-			named[source] = true
-		}
-		if t := history.TrafficOf(x.Body); t.Omitted > 0 {
-			count, arePairs := history.SourceCount(t)
-			c.Count, c.Pairs = max(c.Count, count), arePairs
-		}
-	}
-	c.Count = max(c.Count, uint64(len(named)))
 	return c
 }
 

@@ -21,8 +21,7 @@ type Row struct {
 	States string
 	Count  int // of the states, if they are several; otherwise 0
 	Role   string
-	// Sources is a number, "?" or "". SourcesNote says that it counts pairs, and what the first
-	// round had.
+	// Sources is a number, "at least 2", "?" or "". SourcesNote says what the first round had.
 	Sources, SourcesNote string
 	They, We, Next       []Note
 }
@@ -74,7 +73,7 @@ func (l *Line) terse() *Line {
 // sources and their own words.
 func (l *Line) likeness(now hotline.Time) string {
 	var b strings.Builder
-	fmt.Fprint(&b, l.Role, l.Turn, l.Attack.Traffic, l.Sources.Pairs, l.newer() == l.newestOf(l.They))
+	fmt.Fprint(&b, l.Role, l.Turn, l.Attack.Traffic, l.newer() == l.newestOf(l.They))
 	if l.Role == Reporter {
 		fmt.Fprint(&b, l.Attack.Origins)
 	}
@@ -135,30 +134,25 @@ func (w *Writer) row(s *Situation, alike []*Line) Row {
 func (w *Writer) sources(alike []*Line) (number, note string) {
 	var sum Sources
 	for _, l := range alike {
-		x := l.Sources
+		add := history.SourceCount.Plus
 		if l.Role == Victim { // the victims of one warning share its sources
-			sum.Count, sum.First = max(sum.Count, x.Count), max(sum.First, cmp.Or(x.First, x.Count))
-		} else {
-			sum.Count, sum.First = sum.Count+x.Count, sum.First+cmp.Or(x.First, x.Count)
+			add = history.SourceCount.Union
 		}
-		sum.Pairs, sum.Partial = x.Pairs, sum.Partial || x.Partial
+		sum.SourceCount, sum.first = add(sum.SourceCount, l.Sources.SourceCount), add(sum.first, l.Sources.first)
+		sum.Partial = sum.Partial || l.Sources.Partial
 	}
-	var notes []string
 	if sum.Count > 0 {
-		number = strconv.FormatUint(sum.Count, 10)
+		number = sum.Number(w.Book)
 	}
 	if sum.Partial && number != "" {
 		number += " + ?"
 	} else if sum.Partial {
 		number = "?"
 	}
-	if sum.Pairs {
-		notes = append(notes, w.Text("situation.pairs"))
+	if sum.first.Count != sum.Count {
+		note = w.Text("situation.first-round", "count", sum.first.Number(w.Book))
 	}
-	if sum.First != sum.Count {
-		notes = append(notes, w.Text("situation.first-round", "count", strconv.FormatUint(sum.First, 10)))
-	}
-	return number, w.List(notes)
+	return number, note
 }
 
 // maxQuoted is how many states a shared row quotes, if the table has more than maxNamed.

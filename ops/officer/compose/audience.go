@@ -130,7 +130,7 @@ func orderInTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string
 }
 
 // SampleRows returns the rows that a statement has room for, and counts the others. Each target
-// gets a row before any gets a second, and so does each source of a target.
+// gets a row before any gets a second, and then each source does.
 func SampleRows(rows []hotline.TrafficRow, room int) hotline.Traffic {
 	fit := min(len(rows), room)
 	return hotline.Traffic{Rows: orderByEnds(rows)[:fit:fit], Omitted: uint64(len(rows) - fit)}
@@ -140,7 +140,26 @@ func SampleRows(rows []hotline.TrafficRow, room int) hotline.Traffic {
 // can.
 func orderByEnds(rows []hotline.TrafficRow) []hotline.TrafficRow {
 	rows = orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Source })
-	return orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
+	rows = orderInTurns(rows, func(row hotline.TrafficRow) string { return row.Target })
+
+	ordered := make([]hotline.TrafficRow, 0, len(rows))
+	hasSource, hasTarget := map[string]bool{}, map[string]bool{}
+	take := func(wanted func(hotline.TrafficRow) bool) {
+		rest := rows[:0]
+		for _, row := range rows {
+			if !wanted(row) {
+				rest = append(rest, row)
+				continue
+			}
+			ordered = append(ordered, row)
+			hasSource[row.Source], hasTarget[row.Target] = true, true
+		}
+		rows = rest
+	}
+	take(func(row hotline.TrafficRow) bool { return !hasTarget[row.Target] && !hasSource[row.Source] })
+	take(func(row hotline.TrafficRow) bool { return !hasTarget[row.Target] })
+	take(func(row hotline.TrafficRow) bool { return !hasSource[row.Source] })
+	return append(ordered, rows...)
 }
 
 // alertTraffic returns the observations for an alert: those of each addressee's own assessment. An

@@ -5,6 +5,7 @@
 // The drafter's desk calls these in turn, and shows what they return:
 //
 //	Read          counts the sources of a log; Log.Questions are about the lines in doubt
+//	ReadPaste     does that for a pasted text which one request cannot hold
 //	Log.Picture   shows the events over time, so that the officer can choose the period
 //	Log.Spread    shows the counts for some targets, so that the officer can choose the least count
 //	Prepare       returns the Plan, with its Table for the review; it signs and sends nothing

@@ -13,5 +13,5 @@ func NewerRound(b *codebook.Book, f *casefile.File, sample hotline.ID) (x *casef
 	if x = history.RoundAfter(f, f.Find(sample)); x == nil {
 		return nil, ""
 	}
-	return x, history.SourceCountText(b, hotline.TrafficOf(x.Body))
+	return x, history.SourcesOf(f, x).Text(b)
 }

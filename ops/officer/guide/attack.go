@@ -41,7 +41,11 @@ type Attack struct {
 	// them.
 	Announced  history.Announced
 	OtherCases history.OtherCases // likewise
+	// FloodFrom holds the other states that alone list a source, if one request cannot hold the
+	// rows: they come from several states, or from more sources than fit.
+	FloodFrom []hotline.Party
 
+	read  *reading.Result // of the pasted text
 	self  hotline.Party
 	suite uint64
 	label hotline.TLP // of the text and the hit, or zero
@@ -54,6 +58,7 @@ type End struct {
 	Unlisted  bool            // no party lists one of the addresses
 	Contested bool            // several do
 
+	sole      []hotline.Party // those that alone list one of the addresses, sorted
 	elsewhere []hotline.Party // those that list one under another convention of ours
 	isUnowned bool            // nobody lists one there either
 }
@@ -85,10 +90,49 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 		}
 	}
 	a.label = hotline.StrictestTLP(read.Label, history.HitLabel(h))
+	a.read, a.FloodFrom = read, a.floodFrom()
+	if a.FloodFrom != nil && a.OnUs {
+		a.Act = hotline.KindInquiry
+	}
 	if unsure {
 		a.Act, a.Unsure, a.OnUs, a.ByUs = 0, true, false, false
 	}
 	return a
+}
+
+func (a *Attack) floodFrom() []hotline.Party {
+	room := hotline.MaxTrafficRows
+	if a.suite < hotline.Suite3 { // rows are among the indicators
+		room = hotline.MaxIndicators - 1
+	}
+	states := seq.Without(a.Sources.sole, a.self)
+	isTooMuch := len(states) > 1 || len(states) == 1 && len(a.Sources.Addresses) > room
+	if a.Hit != nil || a.suite < hotline.Suite2 || !isTooMuch {
+		return nil
+	}
+	return states
+}
+
+// AsLogs returns the pasted text in the forms in which it can be read as a log, the best first.
+// That is the text itself, as a file would have it. But only its rows have what the officer has
+// corrected, and only they remain of a text that is no log, such as a mail.
+func (a *Attack) AsLogs(given form.Answers) (texts []string) {
+	if !a.read.Corrected && len(a.Named) == 0 {
+		texts = append(texts, strings.Join(given[schema.Observation], "\n"))
+	}
+	// As lines, a guessed direction or a missing time would pass for what was observed.
+	if a.read.Unassigned != nil || a.read.FirstOpen() != nil || len(a.read.With(values.NoTime)) > 0 {
+		return texts
+	}
+	var lines []string
+	if a.label != 0 {
+		lines = append(lines, a.label.String())
+	}
+	if a.read.Status != "" {
+		lines = append(lines, a.read.Status)
+	}
+	lines = append(lines, seq.Map(a.Rows, hotline.TrafficRow.String)...)
+	return append(texts, strings.Join(lines, "\n"))
 }
 
 // readForAct returns the rows of the pasted text, and the form that has read them. A text that
@@ -176,6 +220,9 @@ func (e *End) add(o *history.Owners, address string) []hotline.Party {
 	parties := o.Of(history.Addr(address))
 	e.Addresses, e.Parties = append(e.Addresses, address), history.SortedParties(append(e.Parties, parties...))
 	e.Unlisted, e.Contested = e.Unlisted || len(parties) == 0, e.Contested || len(parties) > 1
+	if len(parties) == 1 {
+		e.sole = history.SortedParties(append(e.sole, parties[0]))
+	}
 	claims := o.ClaimsElsewhere(history.Addr(address))
 	for _, c := range claims {
 		e.elsewhere = append(e.elsewhere, c.Party)

@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -57,7 +56,7 @@ func FloodSize(b *codebook.Book, body hotline.Body) string {
 	if t.Omitted == 0 || len(t.Rows) == 0 || !IsRound(body) {
 		return ""
 	}
-	return SourceCountText(b, t)
+	return SourcesIn(body).Text(b)
 }
 
 // maxTargets is how many targets a summary names.
@@ -82,22 +81,6 @@ func FloodSummary(b *codebook.Book, body hotline.Body) string {
 	return size + " · " + b.Text("write.flood-targets", "list", strings.Join(targets, ", "))
 }
 
-// SourceCountText says how many sources the traffic of a round has, whether or not it is a sample.
-func SourceCountText(b *codebook.Book, t hotline.Traffic) string {
-	count, arePairs := SourceCount(t)
-	if arePairs {
-		return b.Say("sample-pairs", "count", strconv.FormatUint(count, 10))
-	}
-	return b.Say("sample-sources", "count", strconv.FormatUint(count, 10))
-}
-
-// SourceCount returns the number that SourceCountText gives. With several targets, that counts
-// pairs of source and target.
-func SourceCount(t hotline.Traffic) (count uint64, arePairs bool) {
-	isOtherTarget := func(row hotline.TrafficRow) bool { return row.Target != t.Rows[0].Target }
-	return uint64(len(t.Rows)) + t.Omitted, slices.ContainsFunc(t.Rows, isOtherTarget)
-}
-
 // LastTraffic returns the time of the newest traffic that a statement of a case reports. Rounds are
 // ordered by it, because the correction of an old round is signed after the newer ones.
 //
@@ -120,9 +103,13 @@ func LastTraffic(f *casefile.File, x *casefile.Statement) (last hotline.Time) {
 // although it may lack the sentence.
 func Rounds(f *casefile.File, all []*casefile.Statement) []*casefile.Statement {
 	return slices.DeleteFunc(slices.Clone(all), func(x *casefile.Statement) bool {
-		isOriginal := func(y *casefile.Statement) bool { return f.Current(y) == x && IsRound(y.Body) }
-		return f.Retracted(x) || !IsRound(x.Body) && !slices.ContainsFunc(f.Statements, isOriginal)
+		return f.Retracted(x) || !isRoundOf(f, x)
 	})
+}
+
+func isRoundOf(f *casefile.File, x *casefile.Statement) bool {
+	isOriginal := func(y *casefile.Statement) bool { return f.Current(y) == x && IsRound(y.Body) }
+	return IsRound(x.Body) || slices.ContainsFunc(f.Statements, isOriginal)
 }
 
 // FloodRequests returns the requests with which the author of x has asked its addressees to stop a

@@ -294,12 +294,14 @@ func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// addressLines gives the sources and the targets of one case. It counts the sources of a flood.
+// addressLines gives the sources and the targets of one case. It also counts the sources of a flood.
 func (p *page) addressLines(c *words.ReportCase) (lines []line) {
-	if p.flood() == nil { // or else the table counts those of each state
-		lines = p.floodLines(c)
+	flood := p.flood()
+	if flood != nil {
+		lines = p.stateLines(flood)
+	} else {
+		lines = p.sampleLines(c)
 	}
-	isFlood := lines != nil || p.flood() != nil
 	shown := map[string]bool{"": true} // a source that stands in one row is not retracted by another
 	var targets []string
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
@@ -311,8 +313,9 @@ func (p *page) addressLines(c *words.ReportCase) (lines []line) {
 			value, mark := cmp.Or(prose.OneLine(l.Indicator+l.Network), l.Row.Source), p.ListingMark(&l)
 			n, hasLine := byMark[mark]
 			switch {
-			case l.State != state || shown[value] || isFlood && l.Row.Source != "":
+			case l.State != state || shown[value]:
 				continue
+			case flood != nil && l.Row.Source != "" && state == indicators.Added: // its state's line stands for it
 			case hasLine:
 				lines[n].Words += ", " + value
 			default:
@@ -328,13 +331,40 @@ func (p *page) addressLines(c *words.ReportCase) (lines []line) {
 	return lines
 }
 
-// floodLines counts the sources of each statement that has only a sample of them. The counts are
-// not added up, because a later round may repeat a source.
-func (p *page) floodLines(c *words.ReportCase) (lines []line) {
+// mostSources is how many sources of each state the report of a flood names.
+const mostSources = 20
+
+// stateLines counts the sources of each state of a flood, and names the busiest.
+func (p *page) stateLines(flood *board.Text) (lines []line) {
+	for _, row := range flood.Table {
+		for _, l := range row.Lines {
+			named := l.Sources.Named[:min(len(l.Sources.Named), mostSources)]
+			if len(named) == 0 {
+				continue
+			}
+			list := strings.Join(named, ", ")
+			if l.Sources.Count > uint64(len(named)) {
+				list += ", …"
+			}
+			lines = append(lines, line{Lead: p.PartyName(l.State), Text: l.Sources.Text(p.Book), Words: list})
+		}
+	}
+	return lines
+}
+
+// sampleLines counts the sources of each statement that has only a sample of its rows. The counts
+// are not added up, because a later round may repeat a source.
+func (p *page) sampleLines(c *words.ReportCase) (lines []line) {
 	for _, a := range p.actsOf(c) {
-		if t := history.TrafficOf(a.Body); t.Omitted > 0 && !a.retracted {
-			count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
-			lines = append(lines, line{Time: minute(a.Time()), Lead: codebook.Sentence(p.Say("row-source")), Text: p.Isolate("×" + count)})
+		if history.TrafficOf(a.Body).Omitted == 0 || a.retracted {
+			continue
+		}
+		count := history.SourcesIn(a.Body)
+		if x := cmp.Or(c.File, new(casefile.File)).Find(a.ID); x != nil && x.Body != nil {
+			count = history.SourcesOf(c.File, x)
+		}
+		if count.Count > 0 {
+			lines = append(lines, line{Time: minute(a.Time()), Lead: count.Text(p.Book)})
 		}
 	}
 	return lines

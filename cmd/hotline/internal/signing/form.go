@@ -162,6 +162,9 @@ func sendOrPrompt(ctx context.Context, s *cli.Session, f *form.Form, subjectID s
 		if err := settleEnds(ctx, s, f.Kind, subjectID, answers); err != nil {
 			return err
 		}
+		if findFlood(ctx, s, f.Kind, subjectID, answers) != nil { // the prompts lead into it, or say why not
+			return promptForm(ctx, s, f, subjectID, answers)
+		}
 	}
 	if mayPrompt && (subjectID == "" && f.About != "" && f.Kind != hotline.KindDetection ||
 		isMissingAnswer(f.Check(subjectID, answers), answers)) {

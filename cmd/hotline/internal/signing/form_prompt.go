@@ -3,6 +3,7 @@ package signing
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -54,7 +55,11 @@ func promptForm(ctx context.Context, s *cli.Session, f *form.Form, subjectID str
 		}
 		return cli.RequireYes(answer)
 	}
-	return consent{prepare: prepare, confirm: confirm, alwaysAsks: true}.send(ctx, s)
+	err := consent{prepare: prepare, confirm: confirm, alwaysAsks: true}.send(ctx, s)
+	if pasted, ok := errors.AsType[*pastedFlood](err); ok {
+		return pasted.ask(ctx, s)
+	}
+	return err
 }
 
 // PromptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
@@ -69,6 +74,9 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *fo
 			return nil, err
 		}
 		if err := settleEnds(ctx, s, f.Kind, subjectID, afterPrompts); err != nil {
+			return nil, err
+		}
+		if err := findFlood(ctx, s, f.Kind, subjectID, afterPrompts); err != nil {
 			return nil, err
 		}
 		given := maps.Clone(afterPrompts)

@@ -125,7 +125,7 @@ func newestSources(r *web.Request, f *casefile.File, all []listedValue) truncate
 	}
 	named := casefile.Listed(round.Body)
 	values := slices.DeleteFunc(slices.Clone(all), func(v listedValue) bool { return !slices.Contains(named, v.Text) })
-	size := history.SourceCountText(r.Book, history.TrafficOf(round.Body))
+	size := history.SourcesOf(f, round).Text(r.Book)
 	return newTruncatedList(r.Translate("round-newest")+" · "+size, values)
 }
 

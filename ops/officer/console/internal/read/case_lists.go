@@ -45,7 +45,7 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	if samples != nil {
 		sample := f.Find(samples[0].Of)
 		if x = history.RoundAfter(f, sample); x == nil {
-			return &sourceLists{Size: history.SourceCountText(r.Book, history.TrafficOf(sample.Body)),
+			return &sourceLists{Size: history.SourcesOf(f, sample).Text(r.Book),
 				Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
 		}
 	}
@@ -54,8 +54,8 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	}
 	t, round := history.TrafficOf(x.Body), &unlistedRound{At: history.LastTraffic(f, x)}
 	if t.Omitted == 0 {
-		round.Sources = casefile.Listed(x.Body)
+		round.Sources = history.SourcesOf(f, x).Named
 		round.Path = "/export/" + i.Name + "/" + x.ID.String() + "/" + indicators.CSV + "?round"
 	}
-	return &sourceLists{Size: history.SourceCountText(r.Book, t), Round: round, Older: lists}
+	return &sourceLists{Size: history.SourcesOf(f, x).Text(r.Book), Round: round, Older: lists}
 }

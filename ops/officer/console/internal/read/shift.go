@@ -590,7 +590,7 @@ func summarizeSources(r *web.Request, a *words.Attack) string {
 	labels := map[string]hotline.TLP{}
 	for _, l := range a.Listings.Addresses() {
 		source := cmp.Or(l.Row.Source, l.Network, l.Indicator)
-		if since[source] != 0 && l.State != indicators.Retracted {
+		if since[source] != 0 && history.IsSource(source) && l.State != indicators.Retracted {
 			labels[source] = hotline.StrictestTLP(labels[source], l.TLP)
 		}
 	}
@@ -604,7 +604,9 @@ func summarizeSources(r *web.Request, a *words.Attack) string {
 			named = append(named, prose.OneLine(source))
 		}
 	}
-	if more := len(labels) - len(named); more > 0 {
+	if counted, _ := history.SourcesOfAttack(a.File, a.First.Lists); counted.AtLeast && len(labels) > len(named) {
+		named = append(named, "…") // the table counts them
+	} else if more := len(labels) - len(named); more > 0 {
 		named = append(named, r.Translate("seen-more", "count", strconv.Itoa(more)))
 	}
 	return "\n  " + r.Translate("seen-sources") + ": " + r.List(named)

@@ -381,7 +381,7 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
 		File: attachmentProgress(r, i, body)}
 	if t := history.TrafficOf(body); history.IsRound(body) && len(t.Rows) > 0 {
-		m.Size = history.SourceCountText(r.Book, t)
+		m.Size = history.SourcesIn(body).Text(r.Book)
 	}
 	card.Notes = append(prose.KeyNamed(r.Book, h, i.Profile().KeyNamers(h)), card.Notes...)
 	if h.Kind != hotline.KindText {

@@ -17,6 +17,15 @@ func (r *request) beginAct(i *session.Session, from *session.UnsentForm) (*web.R
 	if act != hotline.KindAlert && act != hotline.KindInquiry && act != hotline.KindThirdPartyReport {
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
+	if act == hotline.KindInquiry {
+		// The addressees of another act are not those of a request.
+		request := *from
+		request.Answers = copyAnswers(from.Answers)
+		delete(request.Answers, schema.To)
+		if v, err := r.beginFlood(i, &request); v != nil || err != nil {
+			return v, err
+		}
+	}
 	a, err := i.Composer().ReadAttack(r.Context(), 0, from.About, from.Answers)
 	if err != nil {
 		return nil, err

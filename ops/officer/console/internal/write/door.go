@@ -128,6 +128,9 @@ func doorView(r *request) (*web.Response, error) {
 		d.Log = &logPicker{Path: floodPath(i), MaxBytes: flood.MaxBytes, IsBegun: r.signing.floods.find(i) != nil,
 			Flood: r.FormValue("flood"), TooLarge: codebook.Sentence(r.Text("failure.flood-too-long"))}
 	}
+	if a.FloodFrom != nil && a.OnUs {
+		d.Notes = append(d.Notes, r.TranslateFormText("flood-pasted"))
+	}
 	d.addOtherConventions(r, i, a)
 	d.addNotices(r, i, a)
 	d.addSameAttacks(r, i, a)
@@ -225,7 +228,11 @@ func newSameAttack(r *request, i *session.Session, a *guide.Attack, same cases.O
 func (d *doorPage) addActs(r *request, i *session.Session, a *guide.Attack) {
 	for _, act := range acts {
 		choice := web.Option{Value: act.kind.String(), Text: r.Text(act.choice)}
-		switch to := i.Profile().FilterAddressable(a.Addressees(act.kind)); {
+		addressees := a.Addressees(act.kind)
+		if act.kind == hotline.KindInquiry && a.FloodFrom != nil {
+			addressees = a.FloodFrom
+		}
+		switch to := i.Profile().FilterAddressable(addressees); {
 		case !i.MaySignKind(act.signs):
 			d.Operators = i.OfficersWith(hotline.Operator)
 		case a.Asks():

@@ -26,6 +26,9 @@ func submitDoor(r *request) (*web.Response, error) {
 	case err == nil && r.PostForm.Has(conventionButton):
 		return r.changeConvention(u)
 	case err == nil && r.PostForm.Has(addButton):
+		if v, err := r.addFlood(i, u, r.PostForm.Get(addButton)); v != nil || err != nil {
+			return v, err
+		}
 		return r.addToAttack(i, u)
 	case err == nil && r.PostForm.Has(beginButton):
 		return r.beginAct(i, u)

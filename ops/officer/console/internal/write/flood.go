@@ -170,7 +170,7 @@ func (d *floodPage) addRequestFields(r *request, i *session.Session, x *floodLog
 	question := func(name string) int {
 		return slices.IndexFunc(g.Questions, func(q guide.Question) bool { return q.Name == name })
 	}
-	for _, name := range requestAnswers {
+	for _, name := range x.asked() {
 		n := question(name)
 		if n < 0 {
 			continue

@@ -68,11 +68,17 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 	}
 	upload = nil
 	x.continueFlood(i, r.URL.Query().Get("flood"))
+	return r.holdLog(i, x), nil
+}
+
+// holdLog makes a new log the one that the officer works on, and leads to the choices.
+func (r *request) holdLog(i *session.Session, x *floodLog) *web.Response {
+	logs := &r.signing.floods
 	x.spreadLocked(r, i) // No other request can reach x yet.
 	x.expiry = time.AfterFunc(floodLifetime, func() { logs.drop(x) })
 	logs.drop(logs.current.Load())
 	logs.current.Store(x)
-	return web.Redirect(floodPath(i)), nil
+	return web.Redirect(floodPath(i))
 }
 
 // continueFlood proposes the answers that we gave for the flood to which a case belongs, if it goes
@@ -163,12 +169,15 @@ const (
 var requestAnswers = []string{schema.Precedence, schema.Status, schema.Releaser, schema.Title, schema.Question,
 	schema.Request, schema.PassOn, schema.Incident, schema.TLP}
 
-func floodFields() []form.Field {
+// asked returns requestAnswers, and those that a paste has brought.
+func (x *floodLog) asked() []string { return slices.Concat(requestAnswers, x.further) }
+
+func floodFields(asked []string) []form.Field {
 	fields := []form.Field{{Name: fromAnswer}, {Name: untilAnswer}, {Name: flood.FieldTargets, Many: true},
 		{Name: otherTargetsAnswer}, {Name: flood.FieldServer}, {Name: flood.FieldLeast},
 		{Name: otherLeastAnswer}, {Name: flood.FieldIgnore, Many: true}, {Name: newCasesAnswer}}
 	for _, x := range form.Of(hotline.KindInquiry).Fields() {
-		if slices.Contains(requestAnswers, x.Name) {
+		if slices.Contains(asked, x.Name) {
 			fields = append(fields, x)
 		}
 	}
@@ -183,7 +192,7 @@ func (x *floodLog) takeLocked(r *request, i *session.Session) {
 	} else if len(x.counts.Doubts) == 0 {
 		delete(x.answers, flood.FieldTargets) // A browser posts nothing if no box is ticked.
 	}
-	maps.Copy(x.answers, readAnswers(floodFields(), r.PostForm))
+	maps.Copy(x.answers, readAnswers(floodFields(x.asked()), r.PostForm))
 	x.spread, x.failure = nil, nil
 	if err := x.readAgainLocked(r, i); err != nil {
 		x.failure = fault.Explain(err)
@@ -263,16 +272,18 @@ func (x *floodLog) targetsLocked() flood.Targets {
 		Server: x.answers.Text(flood.FieldServer)}
 }
 
-// choiceLocked returns what the officer has chosen, with all states ticked.
+// choiceLocked returns what the officer has chosen. Unless a paste had addressees, all states are
+// ticked.
 func (x *floodLog) choiceLocked() (flood.Choice, error) {
-	c := flood.Choice{Targets: x.targetsLocked(), NewCases: x.answers.Text(newCasesAnswer) != "", Answers: form.Answers{}}
+	c := flood.Choice{Targets: x.targetsLocked(), To: x.to,
+		NewCases: x.answers.Text(newCasesAnswer) != "", Answers: form.Answers{}}
 	for _, code := range x.answers[flood.FieldIgnore] {
 		c.Ignore = append(c.Ignore, hotline.Party(code))
 	}
 	if x.urgency != 0 {
 		c.Answers[schema.Precedence] = []string{x.urgency.String()}
 	}
-	for _, name := range requestAnswers {
+	for _, name := range x.asked() {
 		if len(x.answers[name]) > 0 {
 			c.Answers[name] = x.answers[name]
 		}

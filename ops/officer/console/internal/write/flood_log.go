@@ -31,6 +31,11 @@ type floodLog struct {
 	expiry *time.Timer
 	packed atomic.Pointer[bytes.Buffer] // nil once it is dropped, though a review may still refer to it
 
+	// These are set for a paste.
+	pastedIn *session.UnsentForm
+	to       []hotline.Party // the states that the officer had chosen, or nil
+	further  []string        // the answers that it brings beyond requestAnswers
+
 	mu      sync.Mutex
 	reading flood.Reading
 	counts  *flood.Log

@@ -300,6 +300,9 @@ func (p *plannedFlood) sign(r *request, s *confirmation, _ review.Consent) error
 	s.in.NoteSigning(slices.DeleteFunc(sent, func(x *words.Sent) bool { return x == nil })...)
 	if p.Err() == nil {
 		r.signing.floods.drop(p.log)
+		if p.log != nil && p.log.pastedIn != nil {
+			r.deleteForm(p.log.pastedIn)
+		}
 	}
 	p.log, p.counts = nil, nil
 	return nil

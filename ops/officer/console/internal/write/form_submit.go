@@ -43,6 +43,11 @@ func submitForm(r *request) (*web.Response, error) {
 	if r.newEndsPart(i, r.attackInForm(i, f, u)).Blocks() {
 		return r.renderForm(i, f, u, fault.Explain(fault.SayWrong(endsButton, "needed")))
 	}
+	if v, err := r.floodInForm(i, u); v != nil {
+		return v, nil
+	} else if err != nil {
+		return r.renderForm(i, f, u, fault.Explain(err))
+	}
 	s, err := r.prepareForm(i, f.Kind, u.About, r.answersToSign(f.Kind, u, u.Answers))
 	if err != nil {
 		return r.renderForm(i, f, u, fault.Explain(err))

@@ -7,7 +7,8 @@
 //	warn*.go    the warning to a state, which makes several statements
 //	form*.go    the form of every other kind, which more.go lists; form_common.go saves and
 //	            previews the answers of all forms
-//	flood*.go   the log of a flood, with its own review; together.go acts for its ticked states
+//	flood*.go   the log of a flood, from a file or a paste, with its own review; together.go acts
+//	            for its ticked states
 //	tasks.go    the buttons of an alarm: acknowledge, release, withdraw, "I have telephoned"
 //	rota*.go    a change of who is on call, with its own review
 //	text.go     a message, and the test of a line
