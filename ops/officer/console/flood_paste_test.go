@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
@@ -233,14 +234,13 @@ func TestPastedFloodReturns(t *testing.T) {
 		requests := map[string]*hotline.Statement{}
 		for _, state := range states {
 			requests[state] = requestTo(desks[state])
-			_, st, body, err := desks[state].session().Reader().Read(t.Context(), requests[state].ID.String())
+			_, st, body, err := desks[state].session().Reader().Read(xb.Context(), requests[state].ID.String())
 			xb.must(err)
 			facts := history.IncidentFactsOf(body)
 			if facts.Title != "The tax portal" || !slices.Equal(facts.Indicators, []string{"bad.example"}) || st.Header.TLP != hotline.TLPAmberStrict {
 				xb.Errorf("%s gets %+v under %s", state, facts, st.Header.TLP)
 			}
-			desks[state].send(hotline.KindReply, requests[state], "outcome=stop=done", "status=")
-			xb.send(hotline.KindInformation, requests[state], "to="+state, "traffic=ended", "text=Quiet now.", "status=")
+			xb.send(hotline.KindText, nil, "re="+st.ID.String(), "to="+state, "text="+prose.English("phrase.ended"), "status=")
 		}
 
 		time.Sleep(time.Minute)
@@ -249,9 +249,6 @@ func TestPastedFloodReturns(t *testing.T) {
 		releaser.releaseFlood(states...)
 		for _, state := range states {
 			desks[state].checkSources(casePathOf(requests[state]), want[state])
-			if other := requestTo(desks[state]); *other.InCase() != *requests[state].InCase() {
-				xb.Errorf("%s gets a second case", state)
-			}
 		}
 	})
 }

@@ -49,6 +49,8 @@ type Reading struct {
 	Answers  []string // to the Questions of an earlier reading
 	// Progress, unless it is nil, is told the lines and bytes that have been read.
 	Progress func(lines int, bytes int64)
+
+	marks values.Marks // of a pasted text, whose rows may be read without it
 }
 
 // Log holds the counts of a log, and none of its lines.
@@ -108,6 +110,7 @@ func read(ctx context.Context, s *officer.Session, r Reading, after func(netip.A
 	if err != nil {
 		return nil, explainReading(err)
 	}
+	counts.Marks.Add(r.marks)
 	return &Log{Flood: counts, reading: r}, nil
 }
 

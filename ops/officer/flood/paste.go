@@ -42,7 +42,9 @@ func ReadPaste(ctx context.Context, s *officer.Session, subjectID string, given 
 	}
 
 	for _, text := range a.AsLogs(given) {
-		p.Reading = Reading{Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text + "\n")), nil }}
+		// A last line without its end would pass for one that is cut off.
+		open := func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text + "\n")), nil }
+		p.Reading = Reading{Open: open, marks: a.Marks()}
 		if p.Log, err = Read(ctx, s, p.Reading); err != nil {
 			return nil, err
 		}

@@ -124,16 +124,11 @@ func (a *Attack) AsLogs(given form.Answers) (texts []string) {
 	if a.read.Unassigned != nil || a.read.FirstOpen() != nil || len(a.read.With(values.NoTime)) > 0 {
 		return texts
 	}
-	var lines []string
-	if a.label != 0 {
-		lines = append(lines, a.label.String())
-	}
-	if a.read.Status != "" {
-		lines = append(lines, a.read.Status)
-	}
-	lines = append(lines, seq.Map(a.Rows, hotline.TrafficRow.String)...)
-	return append(texts, strings.Join(lines, "\n"))
+	return append(texts, strings.Join(seq.Map(a.Rows, hotline.TrafficRow.String), "\n"))
 }
+
+// Marks returns the label and the status that the pasted text states.
+func (a *Attack) Marks() values.Marks { return a.read.Marks }
 
 // readForAct returns the rows of the pasted text, and the form that has read them. A text that
 // cannot be read has none: its form says why.
