@@ -50,12 +50,16 @@ const (
 
 // Sources counts what the newest round of an attack names, with its list.
 type Sources struct {
-	history.SourceCount
+	Count   uint64 `json:"count"`
+	AtLeast bool   `json:"at_least,omitempty"`    // the statements do not show whether there are more
 	First   uint64 `json:"first_round,omitempty"` // if it differs
 	Partial bool   `json:"partial,omitempty"`     // some statements were not read, or have a stricter label
 
-	first history.SourceCount
+	now, first history.SourceCount
 }
+
+// Counted returns the count with the sources that are named.
+func (s Sources) Counted() history.SourceCount { return s.now }
 
 // Deadline is the earliest of the open duties of one kind between us and a state.
 type Deadline struct {
@@ -157,7 +161,8 @@ func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c So
 		return x.Body == nil || labelOf(x.TLP) < label
 	})
 	c.Partial = len(lists) < len(a.Lists)
-	c.SourceCount, c.first = history.SourcesOfAttack(f, lists)
+	c.now, c.first = history.SourcesOfAttack(f, lists)
+	c.Count, c.AtLeast = c.now.Count, c.now.AtLeast
 	if c.first.Count != c.Count {
 		c.First = c.first.Count
 	}

@@ -138,18 +138,18 @@ func (w *Writer) sources(alike []*Line) (number, note string) {
 		if l.Role == Victim { // the victims of one warning share its sources
 			add = history.SourceCount.Union
 		}
-		sum.SourceCount, sum.first = add(sum.SourceCount, l.Sources.SourceCount), add(sum.first, l.Sources.first)
+		sum.now, sum.first = add(sum.now, l.Sources.now), add(sum.first, l.Sources.first)
 		sum.Partial = sum.Partial || l.Sources.Partial
 	}
-	if sum.Count > 0 {
-		number = sum.Number(w.Book)
+	if sum.now.Count > 0 {
+		number = sum.now.Number(w.Book)
 	}
 	if sum.Partial && number != "" {
 		number += " + ?"
 	} else if sum.Partial {
 		number = "?"
 	}
-	if sum.first.Count != sum.Count {
+	if sum.first.Count != sum.now.Count {
 		note = w.Text("situation.first-round", "count", sum.first.Number(w.Book))
 	}
 	return number, note

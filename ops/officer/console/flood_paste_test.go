@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
@@ -47,18 +46,19 @@ func randomPaste(dice *rand.Rand, hosts map[string]int, targets int) (text strin
 }
 
 // playPaste starts XA, XB and XC, and gives XB the networks of the others.
-func playPaste(t *testing.T, play func(desks map[string]*farBrowser, releaser *farBrowser)) {
+func playPaste(t *testing.T, play func(desks, releasers map[string]*farBrowser)) {
 	quick.Omit(t, "a whole case between real groups")
 	t.Parallel()
 	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
-		desks := map[string]*farBrowser{}
+		desks, releasers := map[string]*farBrowser{}, map[string]*farBrowser{}
 		for n, state := range []string{"XA", "XB", "XC"} {
 			desks[state] = openIdleConsole(t, w, n, "O1")
+			releasers[state] = openIdleConsole(t, w, n, "R1")
 		}
 		for state, network := range pastedNetworks {
 			desks[state].claim(network)
 		}
-		play(desks, openIdleConsole(t, w, 1, "R1"))
+		play(desks, releasers)
 	})
 }
 
@@ -175,7 +175,7 @@ func TestPasteIsAFile(t *testing.T) {
 		targets int
 	}{{map[string]int{"XA": 150, "XC": 3}, 1}, {map[string]int{"XA": 40, "XC": 200}, 3}, {map[string]int{"XA": 120}, 1}} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			playPaste(t, func(desks map[string]*farBrowser, releaser *farBrowser) {
+			playPaste(t, func(desks, releasers map[string]*farBrowser) {
 				xb := desks["XB"]
 				text, want := randomPaste(rand.New(rand.NewPCG(uint64(seed), 0)), shape.hosts, shape.targets)
 				xb.giveLog(text)
@@ -188,7 +188,7 @@ func TestPasteIsAFile(t *testing.T) {
 				}
 				states := slices.Sorted(maps.Keys(want))
 				xb.signTable(review, states...)
-				releaser.releaseFlood(states...)
+				releasers["XB"].releaseFlood(states...)
 
 				for _, state := range states {
 					path := casePathOf(requestTo(desks[state]))
@@ -204,7 +204,7 @@ func TestPasteIsAFile(t *testing.T) {
 
 // Promise: the lines of a few hosts in a warning are not counted as sources, and nor is a name.
 func TestLinesAreNoSources(t *testing.T) {
-	playPaste(t, func(desks map[string]*farBrowser, _ *farBrowser) {
+	playPaste(t, func(desks, _ map[string]*farBrowser) {
 		xa := desks["XA"]
 		text, want := randomPaste(rand.New(rand.NewPCG(1, 0)), map[string]int{"XA": 2}, 1)
 		detection := xa.send(hotline.KindDetection, nil, "text=Seen.", "observation="+text)
@@ -220,7 +220,7 @@ func TestLinesAreNoSources(t *testing.T) {
 // Promise: the form of a request leads into the flood with its answers, and what the officer has
 // corrected. When the flood returns, each state hears of its own sources in its own case.
 func TestPastedFloodReturns(t *testing.T) {
-	playPaste(t, func(desks map[string]*farBrowser, releaser *farBrowser) {
+	playPaste(t, func(desks, releasers map[string]*farBrowser) {
 		xb, dice, states := desks["XB"], rand.New(rand.NewPCG(1, 0)), []string{"XA", "XC"}
 		text, want := randomPaste(dice, map[string]int{"XA": 5, "XC": 3}, 1)
 		choices := xb.refreshed().open("/write/hotline/inquiry", url.Values{"observation": {"TLP:AMBER+STRICT\n" + text + "#! zone UTC"},
@@ -230,7 +230,7 @@ func TestPastedFloodReturns(t *testing.T) {
 			xb.Fatalf("the states get %v, want %v", got, want)
 		}
 		xb.signTable(review, states...)
-		releaser.releaseFlood(states...)
+		releasers["XB"].releaseFlood(states...)
 		requests := map[string]*hotline.Statement{}
 		for _, state := range states {
 			requests[state] = requestTo(desks[state])
@@ -240,15 +240,21 @@ func TestPastedFloodReturns(t *testing.T) {
 			if facts.Title != "The tax portal" || !slices.Equal(facts.Indicators, []string{"bad.example"}) || st.Header.TLP != hotline.TLPAmberStrict {
 				xb.Errorf("%s gets %+v under %s", state, facts, st.Header.TLP)
 			}
-			xb.send(hotline.KindText, nil, "re="+st.ID.String(), "to="+state, "text="+prose.English("phrase.ended"), "status=")
+			reply := desks[state].send(hotline.KindReply, st, "outcome=stop=done", "status=", "releaser="+state+"-R1")
+			releasers[state].press(releasers[state].open("/release/hotline/"+reply.ID.String(), nil).signButton(), nil)
+			time.Sleep(time.Minute)
+			xb.send(hotline.KindInformation, st, "to="+state, "traffic=ended", "text=Quiet now.", "status=")
 		}
 
 		time.Sleep(time.Minute)
-		text, want = randomPaste(dice, map[string]int{"XA": 9, "XC": 7}, 1)
+		text, later := randomPaste(dice, map[string]int{"XA": 9, "XC": 7}, 1)
 		xb.signTable(xb.reviewAll(xb.press(xb.paste(text).first("button", "name=add"), nil), nil), states...)
-		releaser.releaseFlood(states...)
+		releasers["XB"].releaseFlood(states...)
 		for _, state := range states {
-			desks[state].checkSources(casePathOf(requests[state]), want[state])
+			desks[state].checkSources(casePathOf(requests[state]), later[state], want[state]) // the case has both rounds
+			if line := lineOf(xb.refreshed().open("/", nil), state); line.first("td").first("bdi").text() != fmt.Sprint(len(later[state])) {
+				xb.Errorf("the line of %s lacks the second round: %s", state, line.text())
+			}
 		}
 	})
 }

@@ -19,10 +19,10 @@ import (
 
 // SourceCount is how many sources some statements show.
 type SourceCount struct {
-	Count   uint64 `json:"count"`
-	AtLeast bool   `json:"at_least,omitempty"` // the statements do not show whether there are more
+	Count   uint64
+	AtLeast bool // the statements do not show whether there are more
 	// Named holds those of the sources that the statements name.
-	Named []string `json:"-"`
+	Named []string
 }
 
 // SourcesIn counts the sources of one body.

@@ -338,15 +338,16 @@ const mostSources = 20
 func (p *page) stateLines(flood *board.Text) (lines []line) {
 	for _, row := range flood.Table {
 		for _, l := range row.Lines {
-			named := l.Sources.Named[:min(len(l.Sources.Named), mostSources)]
+			sources := l.Sources.Counted()
+			named := sources.Named[:min(len(sources.Named), mostSources)]
 			if len(named) == 0 {
 				continue
 			}
 			list := strings.Join(named, ", ")
-			if l.Sources.Count > uint64(len(named)) {
+			if sources.Count > uint64(len(named)) {
 				list += ", …"
 			}
-			lines = append(lines, line{Lead: p.PartyName(l.State), Text: l.Sources.Text(p.Book), Words: list})
+			lines = append(lines, line{Lead: p.PartyName(l.State), Text: sources.Text(p.Book), Words: list})
 		}
 	}
 	return lines
