@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Trial is the result of testing the line: we sent a TEST text, and the other party receipted it.
@@ -49,7 +50,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 	}
 	m, err := s.session.Composer().Fill(ctx, form.Of(hotline.KindText), "",
 		form.Answers{schema.To: {string(to)}, schema.Status: {"TEST"}, schema.Precedence: {"ROUTINE"},
-			schema.Text: {"Test of the line. Please acknowledge."}})
+			schema.Text: {prose.English(prose.LineTest)}})
 	if err != nil {
 		return nil, err
 	}

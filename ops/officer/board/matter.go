@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -55,16 +56,10 @@ func (s *Situation) addMatters() {
 // newestRequests returns the requests for help and the calls for consultations that no later one
 // between the same states has replaced, grouped by their statement.
 func newestRequests(f *casefile.File, self hotline.Party) [][]*casefile.Request {
-	type topic struct {
-		kind      hotline.Kind
-		by, asked hotline.Party
-	}
 	standing := slices.DeleteFunc(slices.Clone(f.Requests()), func(q *casefile.Request) bool {
-		return q.Kind == hotline.KindInquiry || q.Withdrawn() || q.From != self && q.Asked != self
+		return q.Kind == hotline.KindInquiry || q.Withdrawn() || q.From != self && q.Asked != self || history.IsSuperseded(f, q)
 	})
-	topics := seq.Group(standing, func(q *casefile.Request) topic { return topic{q.Kind, q.From, q.Asked} })
-	newest := seq.Map(topics, func(same []*casefile.Request) *casefile.Request { return same[len(same)-1] })
-	return seq.Group(newest, func(q *casefile.Request) hotline.ID { return q.ID })
+	return seq.Group(standing, func(q *casefile.Request) hotline.ID { return q.ID })
 }
 
 func matterOf(f *casefile.File, requests []*casefile.Request) *Matter {

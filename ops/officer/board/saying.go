@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
@@ -21,11 +22,12 @@ type Saying struct {
 	From      hotline.Party
 	Statement *casefile.Statement // nil if it was not read
 	IsWord    bool                // it is its author's last word on the traffic
+	Corrects  bool                // the source that it names replaces a wrong one
 	Tone      Tone
 
 	Further  hotline.Party     // the state that Code speaks of, or ""
 	Ground   uint8             // of a refusal
-	Outcomes []hotline.Outcome // beyond what Code says
+	Outcomes []hotline.Outcome // beyond what Code says; one without a result is being worked on
 	Claim    Claim             // what its author calls the event
 	Others   int               // counts its author's messages that the table lacks
 	Former   *Saying           // what it called the event before, or nil
@@ -146,6 +148,31 @@ func messageOf(f *casefile.File, st *casefile.Statement) Saying {
 	return Saying{Code: codeOther, From: st.From, Statement: st}
 }
 
+// correctsSource reports whether a statement is a part of a correction that takes back an address.
+func (s *Situation) correctsSource(st *casefile.Statement) bool {
+	isAddress := func(value string) bool { return ipaddr.Of(value).IsValid() }
+	for _, f := range s.files() {
+		for _, c := range f.Corrections() {
+			if slices.Contains(c.Parts(), st) {
+				return slices.ContainsFunc(prose.AllWrong(c), isAddress)
+			}
+		}
+	}
+	return false
+}
+
+// withUnsettled adds to an interim reply what its author still works on, unless a later reply has
+// followed. Whether the traffic was stopped is told by the row itself.
+func (s *Situation) withUnsettled(x Saying) Saying {
+	for _, f := range s.files() {
+		if q := history.RequestAnsweredBy(f, x.Statement); q != nil && q.Answer == x.Statement {
+			open := slices.DeleteFunc(history.Unsettled(f, x.Statement), func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop })
+			x.Outcomes = slices.Concat(x.Outcomes, open)
+		}
+	}
+	return x
+}
+
 // answersMatter reports whether a state's newest answer is about consultations or help. It stands
 // only with its request, or it would pass for the answer to a later one.
 func answersMatter(last *history.LastAnswer) bool {
@@ -171,7 +198,9 @@ func (s *Situation) addSayings(l *Line) {
 		}
 	}
 	for _, w := range a.LastWords {
-		add(wordOf(w, a))
+		x := wordOf(w, a)
+		x.Corrects = w.Means == casefile.NamesSource && s.correctsSource(w.Statement)
+		add(s.withUnsettled(x))
 	}
 	for _, last := range l.Row.Answers {
 		if last.From != l.State && (last.From != self || last.To != l.State) {
@@ -185,7 +214,7 @@ func (s *Situation) addSayings(l *Line) {
 			}
 		}
 		if answer != nil {
-			add(answerOf(answer))
+			add(s.withUnsettled(answerOf(answer)))
 		}
 		if last.Message != nil {
 			add(messageOf(l.Row.File, last.Message))

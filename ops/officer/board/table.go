@@ -81,7 +81,7 @@ func (l *Line) likeness(now hotline.Time) string {
 		b.WriteString("|")
 		for _, x := range cell {
 			st := cmp.Or(x.Statement, new(casefile.Statement))
-			fmt.Fprint(&b, x.Code, x.Tone, x.Further, x.Ground, x.Outcomes, x.Others, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
+			fmt.Fprint(&b, x.Code, x.Corrects, x.Tone, x.Further, x.Ground, x.Outcomes, x.Others, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
 			if x.isUrgentMessage() {
 				fmt.Fprint(&b, st.Precedence)
 			}
@@ -213,6 +213,9 @@ func (w *Writer) saying(s *Situation, x *Saying) Note {
 	if x.From == s.list.Self() && slices.Contains(saidByUs, x.Code) {
 		key = "situation.we-" + x.Code
 	}
+	if x.Corrects {
+		key = "situation.said-source-corrected"
+	}
 	claim := w.claim(x.Claim)
 	switch st := x.Statement; {
 	case x.Code == codeClaim, x.IsWord && claim != "" && (x.Code == "warns" || x.Code == "warns-incident"):
@@ -241,11 +244,6 @@ func (w *Writer) saying(s *Situation, x *Saying) Note {
 	}
 	if x.Former != nil {
 		n.Details = append(n.Details, w.Text("situation.before", "nature", prose.NatureName(w.Book, x.Former.Claim.Nature)))
-	}
-	if n.Quotes != nil && !x.IsWord { // a message of fixed phrases
-		if meaning := prose.Translate(w.Book, x.Quote().Text, history.LanguageOf(x.Statement.Body)); meaning != "" {
-			n.Details = append(n.Details, Shorten(meaning))
-		}
 	}
 	if x.isMessage() && n.Quotes == nil && x.Quote().Text != "" {
 		n.Details = append(n.Details, w.Text("situation.stricter"))

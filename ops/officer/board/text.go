@@ -94,7 +94,7 @@ func (w *Writer) Write(s *Situation) *Text {
 		if m.Item.Kind != BusinessItem {
 			t.Title = w.Headline(m.Header, m.Body, s.list.Self())
 		}
-		t.Words = shortWords(cmp.Or(history.TitleOf(m.Body), history.TextOf(m.Body)))
+		t.Words = shortWords(cmp.Or(history.TitleOf(m.Body), prose.AsRead(w.Book, history.TextOf(m.Body))))
 	}
 	for _, m := range s.Matters {
 		t.addPart(w.matter(s, m))
@@ -293,7 +293,7 @@ func (w *Writer) task(s *Situation, it *Item) Todo {
 
 // quote returns a state's words, unless their label is stricter than that of the situation.
 func (w *Writer) quote(s *Situation, q Quote) []Quotation {
-	if words := shortWords(q.Text); words != "" && q.Label >= hotline.StrictestTLP(s.Label, w.Covered) {
+	if words := shortWords(prose.AsRead(w.Book, q.Text)); words != "" && q.Label >= hotline.StrictestTLP(s.Label, w.Covered) {
 		return []Quotation{{Words: words}}
 	}
 	return nil

@@ -208,7 +208,7 @@ func (s *businessReader) consultations(ctx context.Context, entries []history.En
 		if isConcluded := s.addAnswers(&t, c); isConcluded || !hasDuty {
 			t.Business.Until = endOfConsultations(&t, call.Proposed)
 		}
-		if !t.Business.HasEnded(s.Time()) {
+		if len(t.Business.Answers) > 0 && !t.Business.HasEnded(s.Time()) {
 			rows = append(rows, t)
 		}
 	}
@@ -264,10 +264,14 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 }
 
 // addAnswers adds each party's answer to the task of a request, and reports whether no further one
-// is awaited.
+// is awaited. It leaves out a state that has answered a call, and has been called again since.
 func (s *businessReader) addAnswers(t *words.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
 	for _, q := range c.File.RequestsOf(t.Subject, s.Party()) {
+		if q.Kind == hotline.KindConsult && q.Answer != nil && history.IsSuperseded(c.File, q) {
+			t.Header.To = seq.Without(t.Header.To, q.Asked)
+			continue
+		}
 		a := words.AnswerTo(c.File, q)
 		t.Quoted = hotline.StrictestTLP(t.Quoted, a.Label)
 		a.HasLeft = c.File.AbsenceOf(s.Viewpoint(), q.Asked, t.Subject).HasLeft()

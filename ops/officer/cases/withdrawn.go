@@ -125,7 +125,7 @@ func (w *writer) retractions(rows []words.Attack) (parts []WithdrawnPart) {
 		}
 		party := w.PartyName(x.From)
 		p := WithdrawnPart{Text: w.Text("console.shift-retracted", "party", party, "kind", w.KindName(of.Kind)), At: x.Time,
-			Words: board.Shorten(prose.OneLine(history.TextOf(x.Body))), Label: hotline.StrictestTLP(knownOrRed(x.TLP), knownOrRed(of.TLP))}
+			Words: board.Shorten(prose.OneLine(prose.AsRead(w.Book, history.TextOf(x.Body)))), Label: hotline.StrictestTLP(knownOrRed(x.TLP), knownOrRed(of.TLP))}
 		for _, a := range rows {
 			if by, saidStopped := a.First.RetractedAnswer(); by == x && saidStopped {
 				p.Text = w.Text("console.attack-stop-retracted", "party", party)

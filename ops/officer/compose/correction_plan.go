@@ -126,6 +126,19 @@ type Correction struct {
 	Elsewhere []*history.Entry
 }
 
+// UrgencyBeyond returns the precedence of the most urgent statement that the correction replaces,
+// if that is more urgent than p. Otherwise it returns 0. What is said again leaves as urgently.
+func (x *Correction) UrgencyBeyond(p hotline.Precedence) hotline.Precedence {
+	most := p
+	for _, e := range x.Retract {
+		most = min(most, e.Precedence)
+	}
+	if most == p {
+		return 0
+	}
+	return most
+}
+
 // Restatement is what remains of retracted reports with the same readers.
 type Restatement struct {
 	// Like is the newest alert among the reports, or else the newest report. If an alert is

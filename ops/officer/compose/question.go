@@ -77,7 +77,7 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 			"count", votes)
 	}
 	if q.Validate() == nil {
-		m.addRemark("votes-needed", "option", prose.OneLine(q.Options[0]), "need", strconv.Itoa(q.Share.Of(len(voters))),
+		m.addRemark("votes-needed", "option", q.Options[0], "need", strconv.Itoa(q.Share.Of(len(voters))),
 			"count", strconv.Itoa(len(voters)))
 	}
 	if len(to) <= hotline.MaxAddressees {

@@ -26,6 +26,15 @@ type remark struct {
 	args []string
 }
 
+// in words the remark. The option of a question may be in another language than the reader's.
+func (r remark) in(b *codebook.Book) string {
+	args := slices.Clone(r.args)
+	if len(args) > 1 && args[0] == "option" {
+		args[1] = prose.OneLine(prose.Option(b, args[1]))
+	}
+	return b.Say(r.name, args...)
+}
+
 func (m *Message) addRemark(name string, args ...string) {
 	m.remarks = append(m.remarks, remark{name, args})
 }
@@ -39,7 +48,7 @@ func (m *Message) ObservationCautions(b *codebook.Book) []string { return remark
 func remarks(m *Message, b *codebook.Book, listed bool) (list []string) {
 	for _, r := range m.allRemarks() {
 		if listed || r.name != "rows-listed" {
-			list = append(list, b.Say(r.name, r.args...))
+			list = append(list, r.in(b))
 		}
 	}
 	return list

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -23,6 +24,49 @@ func TestReplyToACallOffersAttendance(t *testing.T) {
 	}
 	b.Browser.submit(form, "do", "review", "attendance", "another-time", "text", "Friday.", "disposition", "final",
 		"releaser", "XA-R1").Has(`action="/sheet/`, "We propose another time for the consultations.\nFriday.")
+}
+
+// Promise: the reply to a call shows the proposed time, and can name another. That time is signed
+// on a line of its own, so that earlier desks still find the phrase.
+func TestReplyToACallNamesAnotherTime(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, false)
+	proposed := b.Time() + 72*hour
+	call := b.XB.By(b.XB.Header(hotline.KindConsult, hotlinetest.Epoch, hotlinetest.To("XA")),
+		&hotline.Consult{Subject: "Meet.", Means: "The voice line", Proposed: proposed}, "A1")
+	b.Group.Take(call)
+	form := b.Browser.Get("/write/hotline/reply?about=" + call.ID.String()).Has(`name="proposed"`)
+	about := wordsOf(form.Text, `id="about".*?</section>`)
+	if !strings.Contains(about, proposed.Std().Format("15:04")) || !strings.Contains(about, "The voice line") {
+		t.Errorf("the form says of the call: %s", about)
+	}
+
+	other := (proposed + 24*hour).Std().Format("2006-01-02 15:04")
+	answers := []string{"do", "review", "proposed", other, "disposition", "final", "releaser", "XA-R1", "attendance"}
+	b.Browser.submit(form, append(answers, "take-part")...).Lacks(`action="/sheet/`).Has(other)
+	b.Browser.submit(form, append(answers, "another-time")...).Has(`action="/sheet/`,
+		"We propose another time for the consultations.\nThe time that we propose is "+other+" UTC.")
+}
+
+// Promise: a state that has agreed to a call is not said to take part in the one that replaces it.
+func TestSupersededCallLosesItsAnswer(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, false)
+	first := b.XA.By(b.XA.Header(hotline.KindConsult, b.Time()-2, hotlinetest.To("XB")),
+		&hotline.Consult{Subject: "Meet on Monday.", Proposed: b.Time() + 72*hour}, "A1")
+	inCase := hotlinetest.In(*first.InCase())
+	h := b.XB.Header(hotline.KindReply, b.Time()-1, hotlinetest.To("XA"), inCase, hotlinetest.Re(first.ID))
+	h.Disposition = hotline.Conclusive
+	b.Group.Take(first, b.XB.By(h, &hotline.Words{Text: "We will take part in the consultations."}, "O1", "R1"))
+	b.catchUp()
+	b.Until("/shift", "XB will take part")
+
+	b.Group.Take(b.XA.By(b.XA.Header(hotline.KindConsult, b.Time(), hotlinetest.To("XB"), inCase),
+		&hotline.Consult{Subject: "Meet on Friday.", Proposed: b.Time() + 96*hour}, "A1"))
+	b.catchUp()
+	for _, path := range []string{"/", "/shift"} {
+		b.Until(path, "Meet on Friday.").Lacks("XB will take part")
+	}
 }
 
 // Promise: the conversation says a reply's phrase in the reader's language, beside its own words.

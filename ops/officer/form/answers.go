@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/party/ceremony"
 )
@@ -444,6 +445,10 @@ func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error)
 			return numbered, nil
 		}
 		options = append(options, c.Answer+" ("+c.Words+")")
+	}
+	if n := slices.IndexFunc(of.Options, func(option string) bool { return prose.IsSameOption(answer, option) }); n >= 0 {
+		numbered[schema.Choice] = []string{optionNumbers[n]}
+		return numbered, nil
 	}
 	return nil, fault.InvalidChoice(schema.Choice, answer, options)
 }

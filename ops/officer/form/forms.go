@@ -213,7 +213,8 @@ func (f *Form) Fields() []Field {
 	list = append(list, requestFields(f.Kind)...)
 	if f.Kind == hotline.KindReply {
 		list = append(list, Field{Name: prose.AttendanceField, Body: true,
-			Help: "in the reply to a consult: " + strings.Join(AttendanceWords, ", ")})
+			Help: "in the reply to a consult: " + strings.Join(AttendanceWords, ", ")},
+			Field{Name: prose.OtherTimeField, Body: true, Help: "with --attendance another-time: the time that you propose"})
 	}
 	add(rules.Dispositions != nil, schema.Disposition, "", "one of "+strings.Join(DispositionChoices(rules), ", "))
 	add(judges, schema.Answer, "", "yes or no to each decision question, in order: yes,no,yes")

@@ -148,7 +148,7 @@ func (in *Input) parseOwnFields(a Answers) (err error) {
 	case in.Kind == hotline.KindAssessment:
 		err = in.fillDecisionAnswers(in.convention, a)
 	case in.Kind == hotline.KindReply:
-		err = cmp.Or(in.parseOutcomeDetails(a), ParseCodeInto(a, prose.AttendanceField, AttendanceWords, &in.Attendance))
+		err = cmp.Or(in.parseOutcomeDetails(a), in.parseAttendance(a))
 	case in.Kind == hotline.KindAdmission:
 		in.Withhold, err = ParsePartsToWithhold(NonEmptyValues(WithDefault(a, schema.Withhold, WithholdWords[0]), schema.Withhold))
 	case in.Kind != hotline.KindEvidence:

@@ -291,20 +291,46 @@ var AttendanceWords = seq.Map(prose.Attendances, func(k codebook.Key) string {
 	return strings.TrimPrefix(string(k), "phrase.")
 })
 
-// withAttendance puts the chosen phrase about consultations before the officer's own words.
+// withAttendance puts the chosen phrase about consultations before the officer's own words, with any
+// time that it proposes.
 func (f *Form) withAttendance(a Answers) Answers {
 	n, err := parseNamedCode(prose.AttendanceField, a.Text(prose.AttendanceField), AttendanceWords)
 	if f.Kind != hotline.KindReply || err != nil {
 		return a // parseOwnFields refuses a bad word
 	}
 	phrase, words := prose.Attendances[n-1], a.Text(schema.Text)
-	if typed, _ := prose.AttendanceIn(&hotline.Words{Text: words}); typed == phrase {
+	var lines []string
+	if typed, _ := prose.AttendanceIn(&hotline.Words{Text: words}); typed != phrase {
+		lines = append(lines, prose.English(phrase))
+	}
+	if at, err := ParseTime(a, prose.OtherTimeField); err == nil { // checkTimes refuses a bad one
+		lines = append(lines, prose.OtherTimeLine(at))
+	}
+	if lines == nil {
 		return a
 	}
+
 	a = maps.Clone(a)
-	a[schema.Text] = []string{strings.TrimSpace(prose.English(phrase) + "\n" + words)}
+	a[schema.Text] = []string{strings.TrimSpace(strings.Join(append(lines, words), "\n"))}
 	if words == "" {
 		a[schema.Language] = []string{string(codebook.English)}
 	}
 	return a
+}
+
+// parseAttendance reads the chosen phrase about consultations. Only one of them takes a time.
+func (in *Input) parseAttendance(a Answers) error {
+	if err := ParseCodeInto(a, prose.AttendanceField, AttendanceWords, &in.Attendance); err != nil {
+		return err
+	}
+	if a.Text(prose.OtherTimeField) != "" && !ProposesAnotherTime(a) {
+		return fault.SayWrong(prose.OtherTimeField, "no-other-time")
+	}
+	return nil
+}
+
+// ProposesAnotherTime reports whether the answers to a reply choose that phrase.
+func ProposesAnotherTime(a Answers) bool {
+	n, err := parseNamedCode(prose.AttendanceField, a.Text(prose.AttendanceField), AttendanceWords)
+	return err == nil && prose.Attendances[n-1] == prose.AnotherTime
 }

@@ -65,8 +65,7 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		addClassificationDefaults(a, h)
 	}
 	if g.Kind == hotline.KindQuestion {
-		b := form.CodebookFor(answers.Text(schema.Language))
-		a[schema.Option] = []string{codebook.Sentence(b.Say("yes")), codebook.Sentence(b.Say("no")), b.Text("write.abstain")}
+		a[schema.Option] = prose.UsualOptions(form.CodebookFor(answers.Text(schema.Language)))
 	}
 	readers := answers[schema.Notify]
 	if g.Kind != hotline.KindAssessment {
@@ -118,12 +117,18 @@ func (s *Asker) awaitsOurAnswer(victim hotline.Party) bool {
 }
 
 // proposedPrecedence makes whatever asks for action or reports traffic as urgent as the attack, and
-// an answer as urgent as its request. That the traffic has ended need not wake anybody.
+// an answer or a correction as urgent as what it is about. That the traffic has ended need not wake
+// anybody.
 func (s *Asker) proposedPrecedence(g *Guide, answers form.Answers) hotline.Precedence {
 	usual, text := g.Message.Precedence, answers.Text(schema.Text)
 	isAnswer := g.Kind == hotline.KindReply || g.Kind == hotline.KindAssistanceResponse
 	if isAnswer && g.Subject != nil {
 		return g.Subject.Header.Precedence
+	}
+
+	if wrong := form.NonEmptyValues(answers, schema.Wrong); len(wrong) > 0 && form.IsFollowUp(g.Kind) && s.From.Case != nil {
+		correction := compose.Correct(s.From.Case, g.Message.To, wrong)
+		usual = cmp.Or(correction.UrgencyBeyond(usual), usual)
 	}
 
 	says := casefile.PhraseIn(hotline.KindText, &hotline.Note{Text: text})

@@ -335,8 +335,15 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 		}
 	case prose.AttendanceField:
 		q.Choices = []form.Choice{}
-		if g.Subject != nil && g.Subject.Header.Kind == hotline.KindConsult {
+		if g.answersCall() {
 			q.Choices, q.Prominent = codeChoices("phrase", form.AttendanceWords), true
+		}
+	case prose.OtherTimeField:
+		mayPropose := answers.Text(prose.AttendanceField) == "" || form.ProposesAnotherTime(answers)
+		if g.answersCall() && (mayPropose || answers.Text(q.Name) != "") {
+			q.Label, q.Prominent = "write.ask-other-time", true
+		} else if g.Kind == hotline.KindReply {
+			q.Choices = []form.Choice{}
 		}
 	case schema.StillSeen:
 		q.Choices = s.replacedChoices(answers)
@@ -513,6 +520,11 @@ func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers fo
 	if !applies || s.Convention().Suite < hotline.Suite3 {
 		prompt.Choices, prompt.Must = []form.Choice{}, false
 	}
+}
+
+// answersCall reports whether the form is that of a reply to a call for consultations.
+func (g *Guide) answersCall() bool {
+	return g.Kind == hotline.KindReply && g.Subject != nil && g.Subject.Header.Kind == hotline.KindConsult
 }
 
 // requests returns what the inquiry that a reply answers asks us to do.

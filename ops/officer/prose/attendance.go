@@ -16,6 +16,15 @@ const (
 	AnotherTime   codebook.Key = "phrase.another-time"
 )
 
+// OtherTime is the line after AnotherTime that names the time, for which a reply has no field. It
+// too is signed in English. To an earlier desk it is a part of the author's words.
+const OtherTime codebook.Key = "write.other-time"
+
+// OtherTimeLine returns that line as it is signed.
+func OtherTimeLine(t hotline.Time) string {
+	return English(OtherTime, "time", t.Std().Format("2006-01-02 15:04 UTC"))
+}
+
 // Attendances lists those phrases, in the order in which a form offers them.
 var Attendances = []codebook.Key{TakesPart, DoesNotAttend, AnotherTime}
 
@@ -40,3 +49,7 @@ func AttendanceIn(body hotline.Body) (phrase codebook.Key, rest string) {
 
 // AttendanceField names the answer with which a form chooses one of Attendances.
 const AttendanceField = "attendance"
+
+// OtherTimeField names the answer that gives the time for AnotherTime. A call has a field of the
+// same name.
+const OtherTimeField = "proposed"

@@ -84,24 +84,26 @@ func TestEachSideReadsItsOwnLanguage(t *testing.T) {
 	}
 	for _, to := range codebook.Languages {
 		reader := codebook.Open(to)
-		check := func(text, tag, want string) {
+		check := func(text, want string) {
 			t.Helper()
 			if want == text {
 				want = ""
 			}
-			if got := codebook.WithoutIsolates(Translate(reader, text, tag)); got != want {
+			if got := codebook.WithoutIsolates(Translate(reader, text)); got != want {
 				t.Errorf("%q in %s is %q, want %q", text, to, got, want)
 			}
 		}
 		for _, k := range Phrases {
-			check(English(k), "", reader.Text(k))
+			check(English(k), reader.Text(k))
 		}
 		for _, from := range codebook.Languages {
-			check(inquiry(codebook.Open(from)), string(from), inquiry(reader))
+			check(inquiry(codebook.Open(from)), inquiry(reader))
 		}
 		first, second := English(Phrases[0]), English(Phrases[1])
-		check(first+"\n"+second, "ru", reader.Text(Phrases[0])+"\n"+reader.Text(Phrases[1]))
-		check(first+"\nOr we will take countermeasures.", "en", "")
-		check(first+" Or we will take countermeasures.", "en", "")
+		check(first+"\n"+second, reader.Text(Phrases[0])+"\n"+reader.Text(Phrases[1]))
+		check(first+" Or we will take countermeasures.", "")
+		if to != codebook.English { // a translation must not pass for the whole
+			check(first+"\nOr we will take countermeasures.\nSoon.", reader.Text(Phrases[0])+"\n"+ownWordsMark)
+		}
 	}
 }

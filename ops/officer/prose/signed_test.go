@@ -50,3 +50,16 @@ func TestLineOfAnAdmissionNeverChanges(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Promise: neither do the usual options of a question, nor the further lines that desks translate.
+func TestOptionsAndNotesNeverChange(t *testing.T) {
+	sum := sha256.New()
+	for _, l := range codebook.Languages {
+		b := codebook.Open(l)
+		fmt.Fprintln(sum, UsualOptions(b), b.Text("write.onward-goes-on"), b.Text("write.warn-rows-unread"))
+	}
+	fmt.Fprintln(sum, English(OtherTime), English(LineTest))
+	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "69edb6057fa2f9cb"; got != want {
+		t.Errorf("the texts have the digest %s, want %s", got, want)
+	}
+}

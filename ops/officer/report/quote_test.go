@@ -27,14 +27,14 @@ func printed(t *testing.T, c *words.Case, l codebook.Language) string {
 // Promise: in each language, an option names no voters and keeps its own number, and no direction
 // mark of ours is spelled out.
 func TestOptionsStayQuotations(t *testing.T) {
-	options := []string{"نعم", "No”»\nXC, XD"}
+	options := []string{"نجتمع", "No”»\nXC, XD"}
 	votes := &hotline.Count{From: "XA", Closes: 9, Parties: 4, Needed: 3, For: 1,
 		Options: []hotline.OptionCount{{Text: options[0], Parties: []hotline.Party{"XA"}}, {Text: options[1]}}}
 	c := &words.Case{Questions: []words.Counted{{InboxItem: desk.InboxItem{Kind: hotline.KindQuestion},
 		Asks: &hotline.Question{Text: "هل نجتمع؟", Options: options, Closes: 9}, Count: votes}}}
 	for _, l := range codebook.Languages {
 		page := codebook.WithoutIsolates(printed(t, c, l))
-		wantMatch(t, page, `1</b> · 1 [^<\d]*[“«]نعم[”»][^<]*XA<`)
+		wantMatch(t, page, `1</b> · 1 [^<\d]*[“«]نجتمع[”»][^<]*XA<`)
 		wantMatch(t, page, `2</b> · 0 [^<\d]*[“«]No'' XC, XD[”»]<`)
 		retraction := (&words.Formatter{Book: codebook.Open(l)}).Fields().
 			AddRetraction(&desk.Retraction{Corrected: true, Wrong: []string{"192.0.2.1", "خادم"}})

@@ -52,7 +52,8 @@ type act struct {
 	corrects  *casefile.Correction // set for the supplement of a correction
 	corrected bool                 // it stands but for what a correction took back
 	retracted bool
-	answers   hotline.Kind // the kind of the request that it answers, or 0
+	answers   hotline.Kind      // the kind of the request that it answers, or 0
+	unsettled []hotline.Outcome // what an interim reply leaves open
 }
 
 // actsOf returns the entries of a case that speak for an act. A part whose signatures do not verify
@@ -68,7 +69,8 @@ func (p *page) actsOf(c *words.ReportCase) (list []act) {
 			continue // its correction says all of it anew
 		}
 		if a, ok := acts[e.ID]; ok {
-			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands, kindAnswered(f, a.Statement)})
+			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands, kindAnswered(f, a.Statement),
+				history.Unsettled(f, a.Statement)})
 		} else if f.Find(e.ID) == nil || slices.Contains(p.report.Unproven, e.ID) {
 			list = append(list, act{Entry: e, retracted: e.Retracted})
 		}
@@ -216,6 +218,9 @@ func (p *page) saying(a act) *saying {
 		} else if row.Label == "translation" && !stock {
 			x.Translation = words.IsolateAddresses(row.Name + ": " + strings.ReplaceAll(row.Value, "\n", " "))
 		}
+	}
+	for _, o := range a.unsettled {
+		what = append(what, prose.OutcomesAsText(p.Book, []hotline.Outcome{o}, 0))
 	}
 	if what = append(what, p.replyDetails(e.Body)...); corrects != nil {
 		what = append(what, prose.Correction(p.Book, corrects)...)

@@ -399,9 +399,12 @@ func (x *adviser) addQuoted() {
 		labels, before := history.New(hotline.CaseID{}, x.signer.Party(), []*history.Entry{e.Entry}).Labels(), len(quoted)
 		isOther := func(word string) bool { return labels[word] == 0 || history.IsValue(word) }
 		quoted = append(quoted, slices.DeleteFunc(slices.Clone(words), isOther)...)
-		if first := strings.TrimSuffix(codebook.WithoutIsolates(x.format.FirstWords(e.Body)), "…"); len(first) >= shortest &&
-			history.TitleOf(e.Body)+prose.OwnWords(history.TextOf(e.Body)) != "" && strings.Contains(text, first) {
-			quoted = append(quoted, first)
+		hasWords := history.TitleOf(e.Body)+prose.OwnWords(history.TextOf(e.Body)) != ""
+		for _, first := range []string{x.format.FirstWords(e.Body), x.format.FirstWordsAsSigned(e.Body)} {
+			first = strings.TrimSuffix(codebook.WithoutIsolates(first), "…")
+			if hasWords && len(first) >= shortest && strings.Contains(text, first) {
+				quoted = append(quoted, first)
+			}
 		}
 		if len(quoted) > before {
 			strictest = hotline.StrictestTLP(strictest, e.Label())

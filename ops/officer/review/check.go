@@ -36,8 +36,10 @@ type Check struct {
 	later       []laterWord
 	relists     bool     // a correction sends a list of sources anew
 	earlier     bool     // and those of earlier rounds, apart
-	wrong       []string // what it takes back from a round, whose rows may be folded
+	wrong       []string // what it takes back
 	listsAgain  bool     // see compose.UnsaidBy
+
+	partsLeaveAs hotline.Precedence // see compose.Correction.UrgencyBeyond
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -93,7 +95,11 @@ func (c *Check) addTo(all *cautions) {
 	if c.found.Assessed != 0 {
 		all.say(LessUrgent, "write.check-slower", "precedence", c.found.Assessed.String())
 	}
+	if len(c.wrong) > 0 {
+		all.say(Retracts, "attention.corrected-wrong", "values", prose.OneLine(strings.Join(c.wrong, ", ")))
+	}
 	all.addEach(seq.Map(c.retracts, func(e *history.Entry) cautionAbout {
+		all.drawOn(e.Label()) // that of the wrong values
 		key := codebook.Key("write.check-retracts")
 		if e.Kind == hotline.KindInquiry {
 			key = "write.check-asks-anew"
@@ -107,8 +113,8 @@ func (c *Check) addTo(all *cautions) {
 	if len(c.retracts) > 0 && casefile.IsReport(c.retracts[0].Kind) {
 		all.say(Retracts, "write.check-restates")
 	}
-	if len(c.wrong) > 0 {
-		all.say(Retracts, "attention.corrected-wrong", "values", prose.OneLine(strings.Join(c.wrong, ", ")))
+	if c.partsLeaveAs != 0 {
+		all.say(Retracts, "write.check-parts-urgent", "precedence", c.partsLeaveAs.String())
 	}
 	if c.earlier {
 		all.say(Retracts, "write.check-relists-earlier")
@@ -239,9 +245,7 @@ func OfMessage(m *compose.Message, drafts []history.Draft) (*Check, error) {
 	c := &Check{isDetection: m.Kind == hotline.KindDetection, label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
 		retracts: slices.Concat(x.Retract, x.Lists), takesAlong: compose.RetractedWith(m), relists: len(x.Relist) > 0,
 		listsAgain: compose.UnsaidBy(m) != nil, withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
-	if x.Round != nil {
-		c.wrong, c.earlier = compose.WrongOf(m), len(x.Earlier) > 0
-	}
+	c.wrong, c.earlier, c.partsLeaveAs = compose.WrongOf(m), len(x.Earlier) > 0, x.UrgencyBeyond(m.Precedence)
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
 	}
@@ -269,6 +273,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *history.Draft, drafts [
 	}
 	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m),
 		draft: d, news: newsSince(known.Case.File, d), later: laterWords(known, d)}
+	c.wrong, c.partsLeaveAs = compose.WrongOf(m), x.UrgencyBeyond(d.Statement.Header.Precedence)
 	along := compose.RetractedWith(m)
 	for _, part := range append([]*history.Draft{d}, d.Further...) {
 		if compose.RetractsListOf(d, part) {

@@ -96,7 +96,7 @@ func (p *Fields) addValue(name, language string, value any) {
 	case *hotline.Hit:
 		p.addLabelledRow(name, p.HitLine(v))
 		if _, notes := hotline.SplitTraffic(v.Notes); len(notes) > 0 {
-			p.addUntranslatedValue("notes", strings.Join(notes, "\n"))
+			p.addLabelledRow("notes", p.Isolate(prose.AsRead(p.Book, strings.Join(notes, "\n"))))
 		}
 	case hotline.Time:
 		p.addTime(name, v)
@@ -142,8 +142,10 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []hotline.Reach:
 		p.addUntranslatedValue(name, joinLines(v, formatOfficerContact))
 	case []string:
-		p.addQuote(name, p.Label(name), joinFieldValues(name, v))
-		p.addTranslation(language, joinFieldValues(name, v))
+		p.addQuote(name, p.Label(name), p.joinFieldValues(name, v))
+		if name == "questions" {
+			p.addTranslation(strings.Join(v, "\n"))
+		}
 	case string:
 		if name == "office" {
 			p.addLabelledRow(name, p.Word(codebook.Offices, v))
@@ -177,19 +179,23 @@ func formatOfficerContact(contact hotline.Reach) string {
 	return contact.Officer + ": " + strings.Join(contact.Channels, " ")
 }
 
-// joinFieldValues puts questions and options on a line each, and identifiers on one line.
-func joinFieldValues(fieldName string, values []string) string {
+// joinFieldValues puts questions and options on a line each, and identifiers on one line. It translates
+// the desk's notes among indicators, and a usual option, whose signed word follows in brackets.
+func (p *Fields) joinFieldValues(fieldName string, values []string) string {
 	switch fieldName {
 	case "questions":
 		return strings.Join(values, "\n")
 	case "options":
 		var lines []string
 		for i, o := range values {
+			if read := prose.Option(p.Book, o); read != o {
+				o = read + " (" + o + ")"
+			}
 			lines = append(lines, fmt.Sprintf("%d  %s", i+1, prose.OneLine(o)))
 		}
 		return strings.Join(lines, "\n")
 	}
-	return strings.Join(values, ", ")
+	return strings.Join(seq.Map(values, func(v string) string { return prose.AsRead(p.Book, v) }), ", ")
 }
 
 // codeText returns the text of a coded field, by its JSON name. Codes count from 1.

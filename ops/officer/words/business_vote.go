@@ -13,14 +13,15 @@ import (
 )
 
 // QuoteOption returns an option of a question in quotation marks, for use in a sentence of ours.
-// The asker wrote it, so it can neither begin a line nor end the quotation.
+// A usual one is translated. The asker wrote it, so it can neither begin a line nor end the
+// quotation.
 func QuoteOption(p *Formatter, option string) string {
 	option = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Quotation_Mark, r) {
 			return '\''
 		}
 		return r
-	}, prose.OneLine(option))
+	}, prose.OneLine(prose.Option(p.Book, option)))
 	if l := p.Language(); l == codebook.English || l == codebook.Chinese {
 		return "“" + p.Isolate(option) + "”"
 	}

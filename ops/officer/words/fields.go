@@ -412,12 +412,12 @@ func (p *Fields) addFreeText(label, language, text string) {
 		name += " (" + p.Isolate(language) + ")"
 	}
 	p.addQuote(label, name, text)
-	p.addTranslation(language, text)
+	p.addTranslation(text)
 }
 
-// addTranslation adds a row if a text is made of phrases, or the program wrote it.
-func (p *Fields) addTranslation(language, text string) {
-	if translated := prose.Translate(p.Book, text, language); translated != "" {
+// addTranslation adds a row if a text has phrases, or lines that a desk has written.
+func (p *Fields) addTranslation(text string) {
+	if translated := prose.Translate(p.Book, text); translated != "" {
 		p.addLabelledRow("translation", translated)
 	}
 }

@@ -128,14 +128,23 @@ func (p *Formatter) IncidentSentence(from hotline.Party, f *hotline.Facts) strin
 }
 
 // FirstWords returns the beginning of a body: of its title, else of its text, else of its first
-// question, else its coded facts.
+// question, else its coded facts. What a desk has written in the text is in the reader's language.
 func (p *Formatter) FirstWords(body hotline.Body) string {
+	return p.firstWords(body, func(text string) string { return prose.AsRead(p.Book, text) })
+}
+
+// FirstWordsAsSigned is FirstWords without any translation.
+func (p *Formatter) FirstWordsAsSigned(body hotline.Body) string {
+	return p.firstWords(body, func(text string) string { return text })
+}
+
+func (p *Formatter) firstWords(body hotline.Body, read func(string) string) string {
 	if body == nil {
 		return ""
 	}
 	text := history.TitleOf(body)
 	if _, judges := body.(*hotline.Assessment); text == "" && !judges {
-		text = prose.OwnWords(history.TextOf(body))
+		text = read(prose.OwnWords(history.TextOf(body)))
 	}
 	if facts := history.FactsOf(body); text == "" && facts != nil {
 		return codebook.Sentence(p.incidentName(facts))

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // Found is one page of the results of a search.
@@ -74,7 +75,7 @@ func (p *Formatter) MatchHeading(m *Match) string {
 		return m.Title
 	case m.Opening != "" && m.Kind != hotline.KindInquiry:
 		// An inquiry's first words make a poor heading, because they are the same in every inquiry.
-		return m.Opening
+		return prose.AsRead(p.Book, m.Opening)
 	case m.Event != nil:
 		return codebook.Sentence(p.DescribeIncident(m.Event, false))
 	}

@@ -212,7 +212,7 @@ func formatInputPrompt(p *terminal.Sheet, q *guide.Question) string {
 // choiceLabel returns the label of a choice, in the reader's language if it is a code.
 func choiceLabel(p *terminal.Sheet, c form.Choice) string {
 	if c.Text == "" {
-		return p.Isolate(prose.OneLine(cmp.Or(c.Words, c.Answer))) // a second line would pass for a choice
+		return p.Isolate(prose.OneLine(cmp.Or(prose.Option(p.Book, c.Words), c.Answer))) // a second line would pass for a choice
 	}
 	return p.Text(c.Text)
 }
@@ -242,7 +242,7 @@ func parseAnswer(q *guide.Question, line string) (list []string, wrong string) {
 		i, err := strconv.Atoi(part)
 		if err != nil {
 			i = 1 + slices.IndexFunc(q.Choices, func(c form.Choice) bool {
-				return strings.EqualFold(c.Answer, part) || strings.EqualFold(c.Words, part)
+				return strings.EqualFold(c.Answer, part) || strings.EqualFold(c.Words, part) || prose.IsSameOption(c.Words, part)
 			})
 		}
 		if i < 1 || i > len(q.Choices) {

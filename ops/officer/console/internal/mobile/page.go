@@ -216,7 +216,7 @@ func (s *Site) layOut(f *words.Formatter, state *State, st *statement) shownStat
 }
 
 func (s *Site) newShownStatement(f *words.Formatter, state *State, r Reading, label hotline.TLP, b background) shownStatement {
-	shown := shownStatement{Reading: r, Label: label, Translation: prose.Translate(f.Book, r.Words, r.Language)}
+	shown := shownStatement{Reading: r, Label: label, Translation: prose.Translate(f.Book, r.Words)}
 	if b.names != nil {
 		shown.Case = f.CaseTitle(&b.names.Header, b.names.Body, state.Party())
 		if b.names.Label() < label {

@@ -4,6 +4,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -18,6 +19,10 @@ type questionCount struct {
 
 func newQuestionCount(r *web.Request, i *session.Session, q *words.Counted) questionCount {
 	rows := web.NewLocalTimeFields(r.Book).AddVoteResult(q.Count, r.Now()).Rows
+	bar := casefile.NewVoteBar(q.Count, r.Now())
+	if bar != nil {
+		bar.Proposal = prose.Option(r.Book, bar.Proposal)
+	}
 	return questionCount{Path: "/statement/" + i.Name + "/" + q.ID.String(), Question: q.Asks.Text,
-		Verdict: rows[0].Value, Bar: casefile.NewVoteBar(q.Count, r.Now()), Rows: rows[1:]}
+		Verdict: rows[0].Value, Bar: bar, Rows: rows[1:]}
 }

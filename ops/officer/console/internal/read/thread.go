@@ -247,6 +247,9 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 			continue
 		}
 		m.Retracted = !a.Stands
+		for _, o := range history.Unsettled(f, a.Statement) {
+			m.Points = append(m.Points, bulletPoint{r.Fact("request", int(o.Request)), prose.Result(r.Book, o.Result), "warn"})
+		}
 		m.Corrected = f.CorrectedBy(a.ID) != nil
 		if m.Corrected { // its rows would show the wrong values unmarked
 			m.Details, m.Fields = slices.Concat(m.Fields, m.Details), nil
@@ -467,7 +470,8 @@ func (m *message) foldUndatedNotes(r *web.Request) {
 	var own []string
 	for line := range strings.SplitSeq(m.Words, "\n") {
 		if values.IsUndatedNote(line) {
-			m.Details = append(m.Details, words.Row{Name: r.Label("note"), Value: line, Quote: line})
+			note := prose.AsRead(r.Book, line)
+			m.Details = append(m.Details, words.Row{Name: r.Label("note"), Value: note, Quote: note})
 		} else {
 			own = append(own, line)
 		}

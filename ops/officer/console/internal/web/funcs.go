@@ -55,7 +55,7 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"heading":     func(sentence string) string { return strings.TrimRight(sentence, ".。") },
 		"remedy":      func(list []Finding) string { return adviceForWorstFinding(b, list) },
 		"join":        func(list []string) string { return strings.Join(list, " ") },
-		"translation": func(w Words) string { return prose.Translate(b, w.Text, w.Language) },
+		"translation": func(w Words) string { return prose.Translate(b, w.Text) },
 		"explain":     func(f *fault.Failure) translatedError { return translateError(b, f) },
 		"pieces":      splitTextAtTimestamps,
 		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },

@@ -207,7 +207,7 @@ func (r *request) translatedChoices(i *session.Session, q *guide.Question, answe
 		case c.Text != "":
 			o.Text = codebook.Sentence(r.Text(c.Text))
 		case c.Words != "":
-			o.Text = c.Answer + ": " + r.Isolate(c.Words)
+			o.Text = c.Answer + ": " + r.Isolate(prose.Option(r.Book, c.Words))
 		case q.Name == schema.Always:
 			o.Text = codebook.Sentence(words.TranslateDecisionText(r.Book, &i.Convention().Convention, c.Answer))
 		case parties:

@@ -219,7 +219,7 @@ func (d *formPage) addReferencedItem(r *request, i *session.Session) {
 		d.Hit = r.NewHitRow(h)
 	}
 	if st := d.Subject; st != nil {
-		d.About = r.NewStatementLayout(r.Book, &st.Header, d.Body, nil, i.Party())
+		d.About = r.NewStatementLayout(r.Book, &st.Header, d.Body, r.termsOf(d.Body), i.Party())
 		wrong := r.TakenBackIn(i, st)
 		d.About.Traffic = web.StrikeWrong(d.About.Traffic, wrong)
 		d.About.Notes = append(d.About.Notes, prose.TakenBack(r.Book, wrong)...)

@@ -48,6 +48,9 @@ func submitForm(r *request) (*web.Response, error) {
 	} else if err != nil {
 		return r.renderForm(i, f, u, fault.Explain(err))
 	}
+	if err := r.checkCorrects(i, f, u); err != nil {
+		return r.renderForm(i, f, u, fault.Explain(err))
+	}
 	s, err := r.prepareForm(i, f.Kind, u.About, r.answersToSign(f.Kind, u, u.Answers))
 	if err != nil {
 		return r.renderForm(i, f, u, fault.Explain(err))

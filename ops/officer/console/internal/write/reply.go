@@ -9,10 +9,12 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/console/internal/session"
+	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/words"
 )
 
 // A reply to requests is one choice for each. Every other field about them belongs to a choice, and
@@ -136,4 +138,14 @@ func (r *request) answersOfStopped(i *session.Session, about string) (form.Answe
 		withEnglishText(a, casefile.PhraseStopped)
 	}
 	return a, nil
+}
+
+// termsOf returns the rows that an officer needs beside the words of a request to answer it, such as
+// the time that a call proposes.
+func (r *request) termsOf(request hotline.Body) []words.Row {
+	switch request.(type) {
+	case *hotline.Consult, *hotline.Question, *hotline.AssistanceRequest:
+		return web.NewCardFields(r.Book).AddBody(request).Rows
+	}
+	return nil
 }

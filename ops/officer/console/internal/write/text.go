@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // handleSendText signs and sends the text of a compose box.
@@ -35,7 +36,7 @@ func handleSendText(r *request, i *session.Session) (*web.Response, error) {
 // handleLineTest sends a TEST text, and returns to the table of lines, which follows its delivery.
 func handleLineTest(r *request, i *session.Session) (*web.Response, error) {
 	s, err := r.prepareText(i, form.Answers{schema.To: {r.PostFormValue(schema.To)}, schema.Status: {"TEST"},
-		schema.Precedence: {"ROUTINE"}, schema.Text: {"Test of the line. Please acknowledge."}})
+		schema.Precedence: {"ROUTINE"}, schema.Text: {prose.English(prose.LineTest)}})
 	if err != nil {
 		return nil, err
 	}

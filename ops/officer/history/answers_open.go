@@ -1,0 +1,51 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+)
+
+// This file says which requests of a case are still open.
+
+// RequestAnsweredBy returns the request that a statement answers, or nil.
+func RequestAnsweredBy(f *casefile.File, answer *casefile.Statement) *casefile.Request {
+	for _, q := range f.RequestsOf(answer.Re, answer.From) {
+		if slices.Contains(q.Answers, answer) {
+			return q
+		}
+	}
+	return nil
+}
+
+// Unsettled returns an outcome without a result for each thing asked that an interim reply leaves
+// open. A header has no code for "we are working on it": it only leaves the outcome out.
+func Unsettled(f *casefile.File, reply *casefile.Statement) (open []hotline.Outcome) {
+	q := RequestAnsweredBy(f, reply)
+	if q == nil || reply.Disposition.Concludes() {
+		return nil
+	}
+	settled := slices.Clone(reply.Outcomes)
+	for _, earlier := range q.Answers[:slices.Index(q.Answers, reply)] {
+		if !f.Retracted(earlier) {
+			settled = append(settled, earlier.Outcomes...)
+		}
+	}
+	for _, r := range q.Requests {
+		if !slices.ContainsFunc(settled, func(o hotline.Outcome) bool { return o.Request == r }) {
+			open = append(open, hotline.Outcome{Request: r})
+		}
+	}
+	return open
+}
+
+// IsSuperseded reports whether the asker has since made the same kind of request to the same state,
+// and has not taken that back. An answer to the earlier one says nothing about the later one.
+func IsSuperseded(f *casefile.File, q *casefile.Request) bool {
+	return slices.ContainsFunc(f.Requests(), func(x *casefile.Request) bool {
+		isLater := cmp.Or(cmp.Compare(x.Signed(), q.Signed()), cmp.Compare(x.Index, q.Index)) > 0
+		return isLater && x.Kind == q.Kind && x.From == q.From && x.Asked == q.Asked && !x.Withdrawn()
+	})
+}
