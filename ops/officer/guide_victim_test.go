@@ -174,12 +174,12 @@ func TestCorrectionUnblocksNoOtherSource(t *testing.T) {
 	}
 }
 
-// expectRetracted checks that the review tells of exactly one retraction.
+// expectRetracted checks that the review names the wrong address, and exactly one retraction.
 func (d *memoryDesk) expectRetracted(m *compose.Message, text string) {
 	d.Helper()
 	r := d.review(m)
 	told := slices.DeleteFunc(r.Texts("retracts"), func(s string) bool { return strings.Contains(s, "XA-R1") })
-	if len(told) != 1 || !strings.Contains(told[0], text) {
+	if len(told) != 2 || !strings.Contains(told[0], secondSource) || !strings.Contains(told[1], text) {
 		d.Errorf("the review says %q, want %q", told, text)
 	}
 }
