@@ -291,8 +291,8 @@ var AttendanceWords = seq.Map(prose.Attendances, func(k codebook.Key) string {
 	return strings.TrimPrefix(string(k), "phrase.")
 })
 
-// withAttendance puts the chosen phrase about consultations before the officer's own words, with any
-// time that it proposes.
+// withAttendance puts the chosen phrase about consultations before the officer's own words, with
+// any time that it proposes.
 func (f *Form) withAttendance(a Answers) Answers {
 	n, err := parseNamedCode(prose.AttendanceField, a.Text(prose.AttendanceField), AttendanceWords)
 	if f.Kind != hotline.KindReply || err != nil {

@@ -10,8 +10,8 @@ import (
 )
 
 // CheckCorrects refuses the answers to a follow-up that is meant as a correction, if they take
-// nothing out and change no fact. Words alone would send the wrong list once more, while the officer
-// believes it corrected. g must have been made without answers.
+// nothing out and change no fact. Words alone would send the wrong list once more, while the
+// officer believes it corrected. g must have been made without answers.
 func (g *Guide) CheckCorrects(a form.Answers) error {
 	changes := func(q Question) bool {
 		_, isAnswered := a[q.Name]

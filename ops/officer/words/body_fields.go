@@ -179,8 +179,9 @@ func formatOfficerContact(contact hotline.Reach) string {
 	return contact.Officer + ": " + strings.Join(contact.Channels, " ")
 }
 
-// joinFieldValues puts questions and options on a line each, and identifiers on one line. It translates
-// the desk's notes among indicators, and a usual option, whose signed word follows in brackets.
+// joinFieldValues puts questions and options on a line each, and identifiers on one line. It
+// translates the desk's notes among indicators, and a usual option, whose signed word follows in
+// brackets.
 func (p *Fields) joinFieldValues(fieldName string, values []string) string {
 	switch fieldName {
 	case "questions":

@@ -140,8 +140,8 @@ func (r *request) answersOfStopped(i *session.Session, about string) (form.Answe
 	return a, nil
 }
 
-// termsOf returns the rows that an officer needs beside the words of a request to answer it, such as
-// the time that a call proposes.
+// termsOf returns the rows that an officer needs beside the words of a request to answer it, such
+// as the time that a call proposes.
 func (r *request) termsOf(request hotline.Body) []words.Row {
 	switch request.(type) {
 	case *hotline.Consult, *hotline.Question, *hotline.AssistanceRequest:
