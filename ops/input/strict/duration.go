@@ -19,7 +19,7 @@ var days = lazy.Regexp(`^([0-9]{1,5})d`)
 // Duration reads 90s, 15m, 1h30m or 2d, with or without spaces. A number without a unit is an
 // error.
 func Duration(text string) (time.Duration, error) {
-	s := spokenUnits.Replace(strings.ToLower(strings.ReplaceAll(Bare(text), " ", "")))
+	s := spokenUnits.Replace(strings.ToLower(strings.ReplaceAll(Plain(text), " ", "")))
 	var whole time.Duration
 	if m := days().FindStringSubmatch(s); m != nil {
 		n, _ := time.ParseDuration(m[1] + "h")

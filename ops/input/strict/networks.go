@@ -12,7 +12,7 @@ import (
 // Network parses a network such as 198.51.100.0/24 or 2001:db8::/32. Host bits, or an IPv4 network
 // in IPv6 form, give an error that shows the right form.
 func Network(text string) (netip.Prefix, error) {
-	p, err := netip.ParsePrefix(strings.ReplaceAll(Bare(text), " ", ""))
+	p, err := netip.ParsePrefix(strings.ReplaceAll(Plain(text), " ", ""))
 	switch {
 	case err != nil:
 		return p, fmt.Errorf("%q is not in CIDR notation: write it like 198.51.100.0/24", text)
@@ -30,7 +30,7 @@ var dashes = strings.NewReplacer("–", "-", "—", "-", "‐", "-", "‑", "-",
 // Networks reads one entry of a list of networks: a network in CIDR notation or with a netmask, a
 // single address, or a range such as 203.0.113.0-203.0.113.191, which may take several networks.
 func Networks(text string) ([]netip.Prefix, error) {
-	entry := dashes.Replace(Bare(text))
+	entry := dashes.Replace(Plain(text))
 	if from, to, isRange := strings.Cut(entry, "-"); isRange {
 		first, firstOK := parseAddress(from)
 		last, lastOK := parseAddress(to)

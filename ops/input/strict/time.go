@@ -18,9 +18,9 @@ const withOffset = 4
 // offset. A time without an offset counts as UTC and gives zoned = false: a caller that prints the
 // time should then name the zone.
 func Time(text string) (t time.Time, zoned bool, err error) {
-	s := strings.ToUpper(Bare(text))
+	s := strings.ToUpper(Plain(text))
 	s = strings.TrimSuffix(strings.TrimSuffix(s, " UTC"), " GMT")
-	named := s != strings.ToUpper(Bare(text))
+	named := s != strings.ToUpper(Plain(text))
 	if date, clock, ok := strings.Cut(s, " "); ok {
 		s = date + "T" + strings.ReplaceAll(clock, " ", "")
 	}
@@ -38,7 +38,7 @@ func Time(text string) (t time.Time, zoned bool, err error) {
 // end of that day.
 func DateOnly(text string) string {
 	t, _, err := Time(text)
-	if err != nil || strings.Contains(text, ":") {
+	if err != nil || strings.Contains(Plain(text), ":") {
 		return ""
 	}
 	return t.Format(time.DateOnly)

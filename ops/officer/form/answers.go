@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
@@ -45,7 +46,7 @@ var (
 // parseNamedCode returns the 1-based position of answer in codeNames, ignoring case. The error
 // blames fieldName.
 func parseNamedCode(fieldName, answer string, codeNames []string) (uint8, error) {
-	i := slices.IndexFunc(codeNames, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(answer)) })
+	i := slices.IndexFunc(codeNames, func(w string) bool { return strings.EqualFold(w, strict.Plain(answer)) })
 	if i < 0 {
 		return 0, fault.InvalidChoice(fieldName, answer, codeNames)
 	}
@@ -429,7 +430,7 @@ func QuestionOptions(q *hotline.Question) (list []Choice) {
 // unknown, text cannot be checked and is dropped.
 func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error) {
 	answer := a.Text(schema.Choice)
-	if answer == "" || question == nil && slices.Contains(optionNumbers, answer) {
+	if answer == "" || question == nil && slices.Contains(optionNumbers, strict.Plain(answer)) {
 		return a, nil
 	}
 	numbered := maps.Clone(a)
@@ -440,7 +441,7 @@ func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error)
 	}
 	var options []string
 	for _, c := range QuestionOptions(of) {
-		if answer == c.Answer || strings.EqualFold(answer, c.Words) {
+		if strict.Plain(answer) == c.Answer || strings.EqualFold(answer, c.Words) {
 			numbered[schema.Choice] = []string{c.Answer}
 			return numbered, nil
 		}

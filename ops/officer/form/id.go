@@ -22,7 +22,7 @@ func StripPartyPrefix(name string) string {
 // PlainID normalises a typed id or PARTY/ID: it removes spaces and a trailing ellipsis, and
 // lowercases the digits.
 func PlainID(typedID string) string {
-	s := strings.ReplaceAll(strict.Bare(typedID), " ", "")
+	s := strings.ReplaceAll(strict.Plain(typedID), " ", "")
 	s = strings.TrimRight(s, "….")
 	party, id, ok := strings.Cut(s, "/")
 	if !ok {

@@ -1,13 +1,12 @@
 package form
 
 import (
+	"maps"
 	"net/netip"
+	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/strict"
@@ -16,11 +15,12 @@ import (
 	"example.org/hotline/ops/officer/seq"
 )
 
-// Normalized returns a copy of the answers with party codes, ids, times and networks converted to
-// the protocol's notation. The original is kept, so that a form can show what was typed.
+// Normalized returns a copy of the answers with party codes, ids, numbers, times and networks
+// in the protocol's notation. The original is kept, so that a form can show what was typed.
 func Normalized(a Answers) (Answers, error) {
 	clean := make(Answers, len(a))
-	for name, given := range a {
+	for _, name := range slices.Sorted(maps.Keys(a)) { // of two wrong answers, always the same is named
+		given := a[name]
 		clean[name] = given
 		read := normalizerFor(name)
 		if read == nil {
@@ -51,11 +51,13 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 	case fieldName == schema.Network:
 		return parseNetworkList
 	case fieldName == schema.Target:
-		return func(text string) ([]string, error) { return splitList(ipaddr.Refang(text)), nil }
+		return func(text string) ([]string, error) { return splitList(ipaddr.Refang(strict.Plain(text))), nil }
 	case fieldName == schema.Concerned:
 		return func(text string) ([]string, error) {
 			return strings.Fields(strings.ToUpper(strings.Join(splitList(text), " "))), nil
 		}
+	case fieldName == schema.Share, fieldName == schema.AllowAddress:
+		return one(strict.Plain)
 	case fieldName == schema.LeadsTo:
 		return one(strict.Party)
 	case fieldName == schema.Case, fieldName == schema.Re, fieldName == schema.Onward:
@@ -90,7 +92,7 @@ func normalizeEnd(text string) string {
 
 // splitList splits a text at the separators of a list in any of the desk's languages.
 func splitList(text string) []string {
-	parts := strings.FieldsFunc(norm.NFKC.String(text), func(r rune) bool { return strings.ContainsRune(",;\n،؛、", r) })
+	parts := strings.FieldsFunc(strict.Plain(text), func(r rune) bool { return strings.ContainsRune(",;\n،؛、", r) })
 	return seq.Without(seq.Map(parts, strict.Bare), "")
 }
 
@@ -104,7 +106,7 @@ func asMalformedFailure(err error) error {
 
 // parseNetworkList reads a list of networks, ranges and addresses. An address is a network of one.
 func parseNetworkList(text string) (list []string, err error) {
-	for _, part := range splitList(ipaddr.Refang(codebook.WithoutIsolates(text))) {
+	for _, part := range splitList(ipaddr.Refang(strict.Plain(text))) {
 		words := []string{part}
 		if _, err := strict.Networks(part); err != nil {
 			words = strings.Fields(part) // a range or a mask has spaces too, so it is tried first

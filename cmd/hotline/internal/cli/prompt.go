@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/internal/tty"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
 )
@@ -199,7 +200,7 @@ func (s *Session) PickFromMenu(p *terminal.Sheet, title, hint string,
 			return -1, "", err
 		}
 	}
-	if n, err := strconv.Atoi(cmp.Or(typedText, "1")); err == nil && n >= 1 && n <= len(lines) {
+	if n, err := strict.Number(cmp.Or(typedText, "1")); err == nil && n >= 1 && n <= len(lines) {
 		return n - 1, "", nil
 	}
 	return -1, typedText, nil

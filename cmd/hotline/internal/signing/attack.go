@@ -3,11 +3,11 @@ package signing
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 )
@@ -74,7 +74,7 @@ func promptNumber(s *cli.Session, question string, labels []string) (int, error)
 		if err != nil {
 			return 0, err
 		}
-		if n, err := strconv.Atoi(strings.TrimSpace(line)); err == nil && n >= 1 && n <= len(labels) {
+		if n, err := strict.Number(line); err == nil && n >= 1 && n <= len(labels) {
 			return n - 1, nil
 		}
 		fmt.Fprintln(p, p.Text("terminal.no-answer", "answer", p.Isolate(line)))

@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
@@ -274,7 +275,7 @@ func (d *floodDialogue) askAboutLines(ctx context.Context) error {
 		}
 		err := d.askUntilValid("", "", func(text string) error {
 			answer := ""
-			if n, err := strconv.ParseUint(text, 10, 8); err == nil && n >= 1 && int(n) <= len(q.Ways) {
+			if n, err := strconv.ParseUint(strict.Plain(text), 10, 8); err == nil && n >= 1 && int(n) <= len(q.Ways) {
 				answer = q.Ways[n-1].Answer
 			} else if q.Typed != nil {
 				answer = q.Typed(text)
@@ -343,7 +344,7 @@ func (d *floodDialogue) choose(ctx context.Context) error {
 	}
 	writeSpread(d.p, spread)
 	return d.askUntilValid("write.flood-ask-least", "", func(text string) (err error) {
-		if d.choice.Least, err = strconv.ParseUint(text, 10, 64); err != nil || d.choice.Least == 0 {
+		if d.choice.Least, err = strconv.ParseUint(strict.Plain(text), 10, 64); err != nil || d.choice.Least == 0 {
 			return d.noAnswer(text)
 		}
 		return nil

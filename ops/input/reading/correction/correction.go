@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/input/reading/field"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -80,11 +81,11 @@ const MapPrefix = Prefix + " map "
 
 // SetDate returns the correction that gives a day such as 2026-01-31 to the times that have none,
 // and its year to those that lack only that.
-func SetDate(day string) string { return Prefix + " date " + day }
+func SetDate(day string) string { return Prefix + " date " + spelling.Plain(day) }
 
 // IsDate reports whether [SetDate] takes a text.
 func IsDate(text string) bool {
-	at, err := time.Parse(time.DateOnly, text)
+	at, err := time.Parse(time.DateOnly, spelling.Plain(text))
 	return err == nil && values.IsInRange(at)
 }
 

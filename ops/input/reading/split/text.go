@@ -4,9 +4,8 @@ import (
 	"bytes"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/field"
@@ -45,7 +44,7 @@ func normalize(text string) string {
 	if strings.Contains(text, "*") {
 		text = emphasised().ReplaceAllString(text, "$1")
 	}
-	return values.WithPlainTimes(ipaddr.Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
+	return values.WithPlainTimes(ipaddr.Refang(invisible.Replace(spelling.Plain(WithoutColours(text)))))
 }
 
 var mailQuote = lazy.Regexp(`^(?: {0,3}>)+ ?`)

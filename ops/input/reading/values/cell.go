@@ -5,15 +5,14 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/unicode/norm"
-
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/spelling"
 )
 
 // Cell returns the value of a cell, or "" if it stands for none.
 func Cell(text string) string {
 	// Spreadsheets mark a cell as text with ' or ="".
-	text = strings.TrimSpace(strings.Trim(strings.TrimSpace(norm.NFKC.String(text)), "'=\"`"))
+	text = strings.TrimSpace(strings.Trim(strings.TrimSpace(spelling.Plain(text)), "'=\"`"))
 	switch strings.ToLower(text[:min(len(text), len("(empty)")+1)]) {
 	case "-", "--", "*", "—", "n/a", "na", "null", "none", "(empty)", "unknown":
 		return ""

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 )
 
@@ -154,7 +155,7 @@ func (r row) isLikeAWatch() bool {
 // isHeading reports whether a row has neither a date nor an officer. The heading "Duty" does not
 // count as the officer XA-DUTY.
 func (t *table) isHeading(r row) bool {
-	text := plainCell(strings.Join(r.cells, " "))
+	text := strict.Party(strings.Join(r.cells, " "))
 	if r.isDated() || r.times() > 0 && strings.Contains(text, t.prefix) {
 		return false
 	}

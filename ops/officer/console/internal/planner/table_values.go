@@ -31,22 +31,6 @@ var (
 	halfOfDay    = strings.NewReplacer("上午", "AM", "下午", "PM", "ص", "AM", "م", "PM", ".", "", " ", "")
 )
 
-// plainCell returns a cell in upper case, with the digits 0 to 9, and without the invisible marks
-// of direction that surround the parts of an Arabic date.
-func plainCell(cell string) string {
-	return strict.Party(strings.Map(func(r rune) rune {
-		switch {
-		case unicode.Is(unicode.Cf, r):
-			return -1
-		case '٠' <= r && r <= '٩':
-			return '0' + r - '٠'
-		case '۰' <= r && r <= '۹':
-			return '0' + r - '۰'
-		}
-		return r
-	}, cell))
-}
-
 // row holds the values of one row of a table, by their form.
 type row struct {
 	number               int
@@ -63,7 +47,7 @@ func (t *table) newRow(number int, cells []string) row {
 	r := row{number: number, cells: cells}
 	between := 0 // officers after the first time, and before the second
 	for column, cell := range cells {
-		for _, m := range valuePattern().FindAllStringSubmatch(plainCell(cell), -1) {
+		for _, m := range valuePattern().FindAllStringSubmatch(strict.Party(cell), -1) {
 			switch name := t.names[m[0]]; {
 			case m[1] != "":
 				r.exact = append(r.exact, m[1])

@@ -290,7 +290,7 @@ func (x *floodLog) choiceLocked() (flood.Choice, error) {
 	}
 	least := cmp.Or(x.answers.Text(otherLeastAnswer), x.answers.Text(flood.FieldLeast), "0")
 	var err error
-	if c.Least, err = strconv.ParseUint(least, 10, 64); err != nil {
+	if c.Least, err = strconv.ParseUint(strict.Plain(least), 10, 64); err != nil {
 		return c, fault.SayWrong(flood.FieldLeast, "unfit")
 	}
 	return c, nil

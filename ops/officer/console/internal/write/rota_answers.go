@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
@@ -64,8 +65,9 @@ func (f *rotaForm) changes() ([]planner.Change, error) {
 		watches, err = f.turns(zone)
 	default:
 		watches, err = f.ReadTable(f.Form.Get("table"), zone, planner.TableAnswers{
-			Order: planner.DateOrder(f.Form.Get("order")), Columns: f.Form["column"], Handover: f.Form.Get("handover"),
-			Times: planner.TimeOrder(f.Form.Get("times")), Length: planner.RowLength(f.Form.Get("length"))})
+			Order: planner.DateOrder(f.Form.Get("order")), Columns: f.Form["column"],
+			Handover: strict.Plain(f.Form.Get("handover")),
+			Times:    planner.TimeOrder(f.Form.Get("times")), Length: planner.RowLength(f.Form.Get("length"))})
 	}
 	if err != nil {
 		return nil, err
@@ -87,8 +89,8 @@ func (f *rotaForm) cover(zone *time.Location, a planner.Answers) ([]planner.Chan
 
 func (f *rotaForm) turns(zone *time.Location) ([]rota.Watch, error) {
 	officers := rota.Without(f.Form["officer"], "")
-	hours, _ := strconv.Atoi(f.Form.Get("hours"))
-	weeks, _ := strconv.Atoi(f.Form.Get("weeks"))
+	hours, _ := strict.Number(f.Form.Get("hours"))
+	weeks, _ := strict.Number(f.Form.Get("weeks"))
 	start, err := f.wallTime("from")
 	switch {
 	case err != nil:
@@ -104,7 +106,7 @@ func (f *rotaForm) turns(zone *time.Location) ([]rota.Watch, error) {
 }
 
 func (f *rotaForm) wallTime(field string) (time.Time, error) {
-	t, err := time.Parse(web.LocalMinute, f.Form.Get(field))
+	t, err := time.Parse(web.LocalMinute, strict.Plain(f.Form.Get(field)))
 	if err != nil {
 		return t, fault.SayWrong(field, "needed")
 	}
