@@ -355,14 +355,16 @@ func ParseTLPInto(a Answers, label *hotline.TLP) error {
 	return ParseCodeInto(word, schema.TLP, history.TLPWords, label)
 }
 
-// findInvalidAnswer finds the field responsible for an invalid body: one without which the body is
-// valid, or else one whose removal changes the error, or else a required one that is missing.
+// findInvalidAnswer finds the field responsible for an invalid body: an optional one whose removal
+// ends or changes the error, or else a required one that is missing, or else one that is wrong.
 func (in *Input) findInvalidAnswer(referencedBody hotline.Body, validationErr error) error {
 	f, a, invalid := in.Form, in.answers, fault.InvalidBody(validationErr)
 	if a.Text(schema.WholeBody) != "" {
 		return invalid
 	}
-	var suspect, missing string
+	errorWithout := func(names ...string) string { return in.errorWithout(referencedBody, names) }
+
+	var suspect, chosen, missing string
 	for _, field := range f.Fields() {
 		// Outside a progress report, a missing "state" (whether the incident is ongoing) is left to
 		// checkEventStateGiven.
@@ -373,25 +375,48 @@ func (in *Input) findInvalidAnswer(referencedBody hotline.Body, validationErr er
 		if a.Text(field.Name) == "" || !field.Body {
 			continue
 		}
-		rest := maps.Clone(a)
-		delete(rest, field.Name)
-		b, err := in.build(rest, referencedBody)
-		if err == nil {
-			err = b.Validate()
+		rest := errorWithout(field.Name)
+		if rest == "" {
+			fault.SetInvalidField(invalid, field.Name, a[field.Name])
+			return invalid
 		}
-		if err == nil {
+		if rest == validationErr.Error() {
+			continue
+		}
+		if schema.ByFlag(field.Name).Codes != nil { // It was picked from a list, so it is seldom at fault.
+			chosen = cmp.Or(chosen, field.Name)
+			continue
+		}
+		// A right answer changes the error too if it is required, and checked before the wrong one.
+		// Its absence then hides that of the other, so the one that is checked last is at fault.
+		if suspect == "" || errorWithout(suspect, field.Name) == errorWithout(suspect) {
 			suspect = field.Name
-			break
-		} else if err.Error() != validationErr.Error() {
-			suspect = cmp.Or(suspect, field.Name)
 		}
 	}
-	if suspect != "" {
-		fault.SetInvalidField(invalid, suspect, a[suspect])
-	} else if missing != "" {
+
+	suspect = cmp.Or(suspect, chosen)
+	if missing != "" && (suspect == "" || IsFieldRequired(f.Kind, suspect)) {
 		fault.SetMissingField(invalid, missing)
+	} else if suspect != "" {
+		fault.SetInvalidField(invalid, suspect, a[suspect])
 	}
 	return invalid
+}
+
+// errorWithout returns why the body is invalid without some answers, or "" if it is valid.
+func (in *Input) errorWithout(subject hotline.Body, names []string) string {
+	rest := maps.Clone(in.answers)
+	for _, name := range names {
+		delete(rest, name)
+	}
+	b, err := in.build(rest, subject)
+	if err == nil {
+		err = b.Validate()
+	}
+	if err != nil {
+		return err.Error()
+	}
+	return ""
 }
 
 // checkEventStateGiven refuses a message that would report a state of the event, such as "ongoing",
