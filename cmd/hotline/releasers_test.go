@@ -74,3 +74,16 @@ func TestPromptProposesOptions(t *testing.T) {
 		}
 	}
 }
+
+// Promise: an officer who goes through a form again keeps each answer with an empty line.
+func TestPromptKeepsEarlierAnswers(t *testing.T) {
+	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+	}))
+	s.In = strings.NewReader(strings.Repeat("\n", 20))
+	given := form.Answers{"text": {"Words of a tired officer."}, "precedence": {"FLASH"}, "to": {"XB"}}
+	_, err := signing.PromptAnswers(t.Context(), s, s.NewPrinter(s.Err), form.Of(hotline.KindText), "", nil, given, true)
+	if given.Text("text") != "Words of a tired officer." || given.Text("precedence") != "FLASH" {
+		t.Errorf("the answers are %v, after %v:\n%s", given, err, s.Err)
+	}
+}

@@ -159,7 +159,11 @@ func (s *Signer) countersign(ctx context.Context, d *history.Draft, given review
 	n.Status, n.Recent = false, nil // only cautions read these
 	s.Expect(ctx, n)
 	_, err = s.FindDraft(ctx, d.Statement.ID.String())
-	if err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
+	if fault.IsNotFound(err) && !d.Expired(s.Time()) {
+		author := s.AuthorName(d.Statement)
+		return nil, fault.Say(hotline.CodeNotFound, "ask "+author+"; hotline release lists the drafts that wait",
+			"draft-withdrawn", "id", d.Statement.ID.Short(), "officer", author)
+	} else if err != nil && fault.Explain(err).Code != string(hotline.CodeDuplicate) {
 		return nil, err
 	}
 

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
@@ -43,6 +44,9 @@ func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*w
 		}
 		return sent, err
 	}
+	if err := s.withdrawReplacedHandovers(ctx, st); err != nil {
+		return nil, err
+	}
 	if !st.Complete() {
 		_, err := s.savePendingAndSubmit(ctx, st, "")
 		return &words.Sent{Statement: st, WaitsFor: s.Directory().Officer(st.Header.Authors[st.Signed])}, err
@@ -61,6 +65,23 @@ func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*w
 		err = s.NameWhoHasIt(ctx, *h.Re, h.Case, err)
 	}
 	return sent, err
+}
+
+// withdrawReplacedHandovers comes before a handover is sent, so that no failure leaves both the
+// handover and the draft that it corrects.
+func (s *Signer) withdrawReplacedHandovers(ctx context.Context, st *hotline.Statement) error {
+	replaced, err := s.HandoversReplacedBy(ctx, st)
+	if err != nil {
+		return err
+	}
+	for _, id := range replaced {
+		_, err := s.Conn.Client.Do(ctx, &desk.Request{Withdraw: &desk.WithdrawRequest{ID: id}})
+		if err != nil && !fault.IsNotFound(err) { // it may have been released just now
+			return err
+		}
+		s.Warn(s.Kept().Remove(id))
+	}
+	return nil
 }
 
 // pendingDir is the subdirectory of home for submissions whose outcome is unknown.

@@ -21,13 +21,12 @@ func guardLock(r *web.Request, show web.View) (*web.Response, error) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		return guardForm(r, show)
 	}
-	if passesLock(r) {
-		return show(r)
-	}
 	if err := r.ReadForm(); err != nil {
 		return nil, err
 	}
-	r.RestoreHeldFields()
+	if passesLock(r) {
+		return show(r)
+	}
 
 	for _, i := range sessionsOfPost(r) {
 		if open, failure := r.Unlock(i); !open {
@@ -111,6 +110,8 @@ func holdPost(r *web.Request, i *session.Session, failure *fault.Failure) (*web.
 	p := newUnlockPage(r, i, returnPath(r))
 	if act, remark := nameAct(r); act != "" {
 		p.Act, p.Remark, p.Action, p.Fields = act, remark, r.URL.RequestURI(), r.PostForm
+	} else {
+		p.Typed = r.PostedWords()
 	}
 	if p.Fields.Has("sign") { // this page does not show what would be signed
 		p.Fields.Del("sign")
@@ -157,7 +158,7 @@ func readWithoutFiles(r *web.Request) error {
 	}
 
 	hasFile := false
-	for room := int64(auth.MaxForm); ; {
+	for room := int64(auth.MaxPost); ; {
 		part, err := parts.NextPart()
 		if errors.Is(err, io.EOF) {
 			break
@@ -180,5 +181,5 @@ func readWithoutFiles(r *web.Request) error {
 	if hasFile && r.PostForm.Get("do") == "review" {
 		r.PostForm.Del("do")
 	}
-	return nil
+	return r.CheckFormSize()
 }

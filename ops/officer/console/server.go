@@ -111,7 +111,7 @@ func (c *Console) handler() http.Handler {
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
 	mux.HandleFunc("GET /help/{file...}", docs.ServeHandbook)
 	mux.HandleFunc("GET /typed", c.typed.HandleList)
-	mux.HandleFunc("POST /typed", c.typed.HandleStore)
+	mux.Handle("POST /typed", http.MaxBytesHandler(http.HandlerFunc(c.typed.HandleStore), auth.MaxForm))
 	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {
 		http.ServeContent(w, r, "timeline.css", time.Time{}, strings.NewReader(timeline.Style))
 	})
@@ -137,7 +137,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View)
 	c.fetchAhead(in)
 	v, err := guardLock(in, show)
 	if err != nil {
-		v = web.ErrorView(in, query.DoubtIfStale(in.Context(), err), "")
+		v = web.ErrorView(in, query.DoubtIfStale(in.Context(), err), in.KeptWords())
 	}
 	if v.Cookie != nil {
 		http.SetCookie(w, v.Cookie)

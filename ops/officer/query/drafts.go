@@ -90,6 +90,10 @@ func (s *Log) FindDraft(ctx context.Context, id string) (*history.Draft, error) 
 			if st.Header.Kind == hotline.KindDetection || st.Header.From != s.Party() { // The officer means its case.
 				err = fault.WithHint(err, "no draft has this id: hotline release lists the drafts that wait")
 			}
+		} else if hotline.CodeOf(unsent) == hotline.CodeNotFound {
+			err = fault.Say(hotline.CodeNotFound, "hotline release lists the drafts that wait", "draft-gone", "id", id[:min(len(id), 12)])
+		} else {
+			err = unsent // It may have been sent.
 		}
 	}
 	if err != nil {

@@ -95,12 +95,19 @@ const minValueWidth = 10
 // lineWrapPeerText wraps another party's text to the value column. Left to the terminal, a long
 // line would continue in the first column, where it could pass for this program's output.
 func (p *Sheet) lineWrapPeerText(rowLabel, text string) string {
-	if p.Columns == 0 {
+	isRightToLeft := prose.Direction(text, "") == "rtl"
+	if p.Columns == 0 && !isRightToLeft {
 		return p.Isolate(text)
 	}
-	lines := Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), prose.Width(rowLabel))))
-	for i := range lines {
-		lines[i] = p.Isolate(lines[i])
+	lines := strings.Split(text, "\n")
+	if p.Columns > 0 {
+		lines = Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), prose.Width(rowLabel))))
+	}
+	for i, line := range lines {
+		if isRightToLeft {
+			line = prose.MarkRightToLeft(line)
+		}
+		lines[i] = p.Isolate(line)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -55,7 +55,14 @@ func promptForm(ctx context.Context, s *cli.Session, f *form.Form, subjectID str
 		}
 		return cli.RequireYes(answer)
 	}
-	err := consent{prepare: prepare, confirm: confirm, alwaysAsks: true}.send(ctx, s)
+	triesAgain := func(err error) (again bool) {
+		_, isFlood := errors.AsType[*pastedFlood](err)
+		if !isFlood && !maps.EqualFunc(fromFlags, answers, slices.Equal) {
+			again, askOptional = offerAnotherTry(ctx, s, p, err)
+		}
+		return again
+	}
+	err := consent{prepare: prepare, confirm: confirm, alwaysAsks: true, triesAgain: triesAgain}.send(ctx, s)
 	if pasted, ok := errors.AsType[*pastedFlood](err); ok {
 		return pasted.ask(ctx, s)
 	}
@@ -95,9 +102,13 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *fo
 		})
 		if i >= 0 {
 			q := &g.Questions[i]
+			var earlier []string
+			if askOptional && !asked[q.Name] {
+				earlier = afterPrompts[q.Name]
+			}
 			asked[q.Name], refused = true, ""
 			describeReleasers(ctx, s, q)
-			if afterPrompts[q.Name], err = promptQuestion(s, p, q); err != nil {
+			if afterPrompts[q.Name], err = promptAgain(s, p, q, earlier); err != nil {
 				return nil, err
 			}
 			if q.Name == schema.Precedence {
@@ -113,7 +124,8 @@ func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *fo
 			return a, err
 		}
 		wrong := fault.Explain(err)
-		fmt.Fprintln(p, wrong.Text)
+		text, _, _ := wrong.In(p.Book)
+		cli.WriteWrappedText(p, text)
 		refused = wrong.Field
 	}
 }
@@ -146,6 +158,17 @@ func isAlwaysAsked(g *guide.Guide, q *guide.Question) bool {
 
 // promptQuestion prompts for the answer to q until it is valid.
 func promptQuestion(s *cli.Session, p *terminal.Sheet, q *guide.Question) ([]string, error) {
+	return promptAgain(s, p, q, nil)
+}
+
+// promptAgain is promptQuestion for a question that may have an earlier answer. An empty line keeps
+// that, so that changing one answer does not cost the others.
+func promptAgain(s *cli.Session, p *terminal.Sheet, q *guide.Question, earlier []string) ([]string, error) {
+	isKept := len(earlier) > 0 && !slices.Equal(earlier, q.Usual)
+	if isKept {
+		q = new(*q)
+		q.Usual = earlier
+	}
 	if len(q.Asks) > 0 {
 		return promptDecisionQuestions(s, p, q)
 	}
@@ -160,9 +183,13 @@ func promptQuestion(s *cli.Session, p *terminal.Sheet, q *guide.Question) ([]str
 		}
 		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
 	}
+	mayRemove := isKept && !q.Must
+	if mayRemove {
+		fmt.Fprintln(p, p.Text("terminal.keep-or-remove"))
+	}
 	for {
 		answer, err := s.PromptLine(formatInputPrompt(p, q))
-		if err != nil {
+		if err != nil || mayRemove && answer == "-" {
 			return nil, err
 		}
 		if q.Name == schema.Observation && answer != "" {
@@ -225,7 +252,7 @@ func parseAnswer(q *guide.Question, line string) (list []string, wrong string) {
 	}
 	parts := []string{line}
 	if q.Commas || q.Many && len(q.Choices) > 0 {
-		parts = strings.FieldsFunc(line, func(r rune) bool { return r == ',' || r == ' ' })
+		parts = strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(", ،，、", r) })
 	}
 	for _, part := range parts {
 		if len(q.Choices) == 0 {
@@ -239,7 +266,7 @@ func parseAnswer(q *guide.Question, line string) (list []string, wrong string) {
 			list = append(list, text)
 			continue
 		}
-		i, err := strconv.Atoi(part)
+		i, err := strict.Number(part)
 		if err != nil {
 			i = 1 + slices.IndexFunc(q.Choices, func(c form.Choice) bool {
 				return strings.EqualFold(c.Answer, part) || strings.EqualFold(c.Words, part) || prose.IsSameOption(c.Words, part)
@@ -383,7 +410,7 @@ func chooseForm(s *cli.Session, p *terminal.Sheet) (*form.Form, error) {
 		if err != nil {
 			return nil, err
 		}
-		if n, err := strconv.Atoi(answer); err == nil && n >= 1 && n <= len(list) {
+		if n, err := strict.Number(answer); err == nil && n >= 1 && n <= len(list) {
 			return list[n-1], nil
 		}
 		if i := slices.IndexFunc(list, func(f *form.Form) bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
@@ -28,6 +29,9 @@ type consent struct {
 	// alwaysAsks is set if the officer must confirm an act that has no serious caution too.
 	alwaysAsks bool
 	isUnread   bool // confirm asks nothing, as with --yes
+	// triesAgain is asked after a refusal, and reports whether the act is to be prepared again. It
+	// is nil unless the officer has typed answers that would be lost.
+	triesAgain func(error) bool
 }
 
 var errChange = errors.New("the officer wants to change an answer")
@@ -83,6 +87,26 @@ func needsNewReview(p *terminal.Sheet, given review.Consent, err error) bool {
 	return true
 }
 
+// offerAnotherTry keeps a refusal from ending a form with all its typed answers. It says what has
+// failed, and asks whether to try again, or first to change answers.
+func offerAnotherTry(ctx context.Context, s *cli.Session, p *terminal.Sheet, err error) (again, changes bool) {
+	failure := fault.Explain(err)
+	// A statement that our group may have is kept for hotline retry. Another would say it twice.
+	if failure.Code == string(fault.CodeStopped) || failure.Effect == fault.Unknown || ctx.Err() != nil {
+		return false, false
+	}
+	text, _, detail := failure.In(p.Book)
+	cli.WriteWrappedText(p, text, detail)
+	for {
+		answer, err := s.PromptLine(p.Text("terminal.try-again") + " ")
+		if word := cli.YesOrNo[strings.ToLower(answer)]; err != nil || word == "no" {
+			return false, false
+		} else if word == "yes" || answer == "" || answer == "+" {
+			return true, answer == "+"
+		}
+	}
+}
+
 // confirmStatement returns the confirm of an act that is one new statement.
 func confirmStatement(ctx context.Context, s *cli.Session) func(*officer.Act, *review.Review) error {
 	return func(a *officer.Act, r *review.Review) error {
@@ -98,6 +122,10 @@ func writeStatement(ctx context.Context, s *cli.Session, p *terminal.Sheet, u *o
 	fmt.Fprintln(p)
 	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
 	p.WriteMeaning(&st.Header, u.Body, nil)
+	replaced, _ := s.Log().HandoversReplacedBy(ctx, st) // signing meets the same failure
+	for _, id := range replaced {
+		cli.WriteWrappedText(p, p.Text("write.handover-replaces", "id", id.Short()))
+	}
 	writeRetracted(ctx, s, p, &st.Header)
 }
 
@@ -150,6 +178,9 @@ func questionToSign(s *cli.Session, b *codebook.Book, m *compose.Message) string
 // send signs an act, and prints the outcome with the codes of its review.
 func (c consent) send(ctx context.Context, s *cli.Session) error {
 	a, r, err := c.sign(ctx, s)
+	for err != nil && (a == nil || a.Sent() == nil) && c.triesAgain != nil && c.triesAgain(err) {
+		a, r, err = c.sign(ctx, s)
+	}
 	if err != nil {
 		return err
 	}

@@ -75,7 +75,7 @@ func newWarnCmd(a *cli.App) *cobra.Command {
 // signWarning plans a warning and signs it. Unless yes is set, it asks for the answers and for the
 // officer's consent, and asks again if the review has become out of date.
 func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers form.Answers, yes bool) error {
-	plan := promptWarning
+	plan, p := promptWarning, s.NewPrinter(s.Err)
 	if yes {
 		plan = planWarning
 	}
@@ -96,7 +96,9 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 		switch {
 		case err == nil:
 			return showSentWarning(s, w.Warning, w.review, sent)
-		case sent != nil || !needsNewReview(s.NewPrinter(s.Err), given, err):
+		case sent == nil && needsNewReview(p, given, err):
+		case sent == nil && !yes && offerWarningAgain(ctx, s, p, w.Warning, answers, err):
+		default:
 			err = addWayOn(explainMissingAddressee(s, w.Warning, answers, err), answers, w.Unfit)
 			return partialWarningError(w.Warning, sent, err)
 		}
@@ -182,7 +184,7 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 			return nil, err
 		}
 	}
-	for resumed, fromUs := false, false; ; {
+	for resumed, fromUs, hasTyped := false, false, false; ; {
 		if err := settleObservations(s, hotline.KindAssessment, answers); err != nil {
 			return nil, err
 		}
@@ -205,7 +207,10 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 		ask := w.Missing[:min(len(w.Missing), 1)]
 		if err != nil {
 			if ask = promptsToRepeat(w.Questions, err); ask == nil {
-				return nil, err
+				if !hasTyped || !offerWarningAgain(ctx, s, p, w, answers, err) {
+					return nil, err
+				}
+				continue
 			}
 			text, _, _ := fault.Explain(err).In(p.Book)
 			cli.WriteWrappedText(p, text)
@@ -215,7 +220,9 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 		}
 		if len(ask) == 0 {
 			r, err := w.Review(ctx, p.Formatter())
-			if err != nil {
+			if err != nil && hasTyped && offerWarningAgain(ctx, s, p, w, answers, err) {
+				continue
+			} else if err != nil {
 				return nil, err
 			}
 			writeWarningForReview(p, w, r)
@@ -236,7 +243,19 @@ func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
 		if err := promptWarningQuestions(s, p, w, ask, answers); err != nil {
 			return nil, err
 		}
+		hasTyped = true
 	}
+}
+
+// offerWarningAgain is offerAnotherTry for a warning.
+func offerWarningAgain(ctx context.Context, s *cli.Session, p *terminal.Sheet, w *officer.Warning,
+	answers form.Answers, refusal error) bool {
+	again, changes := offerAnotherTry(ctx, s, p, refusal)
+	if !changes || len(w.Questions) == 0 {
+		return again
+	}
+	ask, err := promptAnswersToChange(s, p, w, answers)
+	return err == nil && promptWarningQuestions(s, p, w, ask, answers) == nil
 }
 
 func promptWarningQuestions(s *cli.Session, p *terminal.Sheet, w *officer.Warning, ask []guide.Question,

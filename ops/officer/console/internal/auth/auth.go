@@ -28,8 +28,12 @@ const entryFile = "console.html"
 // cookieName is the name of the session cookie.
 const cookieName = "hotline"
 
-// MaxForm limits the body of a request in bytes.
+// MaxForm limits the names and values of a form in bytes.
 const MaxForm = 256 << 10
+
+// MaxPost limits the body of a request in bytes. A form that is too large is still read up to here,
+// so that its refusal can give the officer's words back.
+const MaxPost = 16 * MaxForm
 
 // Authenticator admits the officer's browser and no other user of the machine.
 //
@@ -186,9 +190,9 @@ func maxBodyBytes(r *http.Request) int64 {
 		return flood.MaxBytes + MaxForm
 	}
 	if IsUpload(r) {
-		return 2*hotline.MaxFile + MaxForm
+		return 2*hotline.MaxFile + MaxPost
 	}
-	return MaxForm
+	return MaxPost
 }
 
 // IsUpload reports whether a request posts a form that may hold a file.

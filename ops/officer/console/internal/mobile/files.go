@@ -15,6 +15,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/officer/prose"
 )
 
 //go:embed files
@@ -35,6 +36,7 @@ func parseTemplates(b *codebook.Book) *template.Template {
 		"in":     func(l codebook.Language, key string) string { return codebook.Open(l).Text(codebook.Key(key)) },
 		"class":  func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
 		"status": b.Status, "precedence": b.Precedence, "sentence": codebook.Sentence, "dial": dial,
+		"passage": prose.PassageOf,
 	}).ParseFS(files, "files/*.html"))
 }
 

@@ -25,6 +25,7 @@ type mobileSite struct {
 	web.MobileStatus
 	Language codebook.Language // in which a new telephone opens the site
 	Cards    []telephoneCard
+	NewName  string // as typed into a form that was refused
 }
 
 // telephoneCard is a telephone that is paired, or was.
@@ -45,7 +46,7 @@ func mobileView(r *web.Request) (*web.Response, error) { return renderMobile(r, 
 func renderMobile(r *web.Request, failure *fault.Failure) *web.Response {
 	p := &mobilePage{Failure: failure}
 	for _, status := range r.MobileStatuses() {
-		site := &mobileSite{MobileStatus: status, Language: r.Language()}
+		site := &mobileSite{MobileStatus: status, Language: r.Language(), NewName: r.PostFormValue("name")}
 		for _, t := range status.Telephones {
 			site.Cards = append(site.Cards, telephoneCard{t, site})
 		}

@@ -54,7 +54,7 @@ func newSignedHandovers(r *web.Request, i *session.Session, posts []desk.PostVie
 
 func (h *signedHandover) setText(text, language string) {
 	words := func(lines []string) web.Words {
-		return web.Words{Text: strings.Join(lines, "\n"), Language: language}
+		return web.Words{Text: strings.Join(lines, "\n"), Language: language, Whole: text}
 	}
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	if len(lines) <= 3*handoverEdge {

@@ -56,6 +56,7 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"remedy":      func(list []Finding) string { return adviceForWorstFinding(b, list) },
 		"join":        func(list []string) string { return strings.Join(list, " ") },
 		"translation": func(w Words) string { return prose.Translate(b, w.Text) },
+		"direction":   func(text string) string { return prose.Direction(text, "") },
 		"explain":     func(f *fault.Failure) translatedError { return translateError(b, f) },
 		"pieces":      splitTextAtTimestamps,
 		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },
@@ -68,6 +69,7 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"countdown":          func(t hotline.Time) countdown { return newCountdown(format, t, s.GroupTime()) },
 		"severalConventions": s.HasSeveralConventions,
 		"closedConventions":  s.ClosedNames,
+		"language":           func() codebook.Language { return b.Language() },
 		"assets":             assetPaths,
 	}
 	for name, table := range textTables {

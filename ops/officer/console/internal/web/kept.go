@@ -14,9 +14,12 @@ func WithoutFormMemory(page string) string {
 	return strings.ReplaceAll(page, "<form", `<form autocomplete="off"`)
 }
 
+// KeptWords returns the words that the address names, or "".
+func (r *Request) KeptWords() string { return r.Site.Kept.Find(r.URL.Query().Get("kept")) }
+
 // TypedWords returns the words that the address names, or else those in a field.
 func (r *Request) TypedWords(field string) string {
-	if text := r.Site.Kept.Find(r.URL.Query().Get("kept")); text != "" {
+	if text := r.KeptWords(); text != "" {
 		return text
 	}
 	return r.FormValue(field)

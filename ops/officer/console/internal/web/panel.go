@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +18,12 @@ import (
 type Words struct {
 	Text     string
 	Language string // a language tag, or ""
+	Whole    string // the text of which this is a part, or ""
+}
+
+// Passage returns the text in the direction of its language.
+func (w Words) Passage() prose.Passage {
+	return prose.NewPassage(w.Text, prose.Direction(cmp.Or(w.Whole, w.Text), w.Language))
 }
 
 // Shorten cuts a text after some columns, and marks the cut.
@@ -39,7 +46,7 @@ type Wording struct {
 }
 
 // Quoted returns the free text with its language.
-func (w Wording) Quoted() Words { return Words{w.Words, w.Language} }
+func (w Wording) Quoted() Words { return Words{Text: w.Words, Language: w.Language} }
 
 // NewWording returns the sentences of a body.
 func NewWording(format *words.Formatter, body hotline.Body) Wording {

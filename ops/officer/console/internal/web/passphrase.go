@@ -56,6 +56,7 @@ type LockedPage struct {
 	Act, Remark string // what the passphrase is for
 	Action      string
 	Fields      url.Values
+	Typed       []string // the words of a post that Fields does not hold
 	Passphrase  *Passphrase
 	Failure     *fault.Failure
 }
@@ -66,8 +67,8 @@ func (p *LockedPage) Held() string {
 	return base64.RawURLEncoding.EncodeToString([]byte(p.Fields.Encode()))
 }
 
-// RestoreHeldFields puts the fields of a [LockedPage] back into the form, which must have been read.
-func (r *Request) RestoreHeldFields() {
+// restoreHeldFields puts the fields of a [LockedPage] back into the form, which must have been read.
+func (r *Request) restoreHeldFields() {
 	text, _ := base64.RawURLEncoding.DecodeString(r.PostForm.Get("held"))
 	fields, _ := url.ParseQuery(string(text)) // a damaged value is like a form without those fields
 	r.PostForm.Del("held")

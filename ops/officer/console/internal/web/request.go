@@ -8,6 +8,7 @@
 //	templates.go      ties the template of a view to the type of its data
 //	render.go         parses and runs the templates; funcs.go has the functions that they can call
 //	request.go        the request, with the reader's language; site.go has what requests share
+//	posted.go         reads a form, and gives back what was typed into one that is refused
 //	kept.go           keeps typed words out of the browser's history
 //	escape.go         makes addresses and unprintable characters safe on a finished page
 //	times.go          how a time is written
@@ -33,7 +34,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -158,19 +158,4 @@ func (r *Request) CaseFromURL() (hotline.CaseID, error) {
 			"most", 2*len(hotline.ID{}))
 	}
 	return hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}, err
-}
-
-// FormTooLargeError refuses a form of more than [auth.MaxForm] bytes.
-func FormTooLargeError() error {
-	return fault.Say(hotline.CodeTooLarge, "", "form-size", "most", prose.Bytes(auth.MaxForm))
-}
-
-// ReadForm reads a posted form. It fails on one that is too large, which would otherwise read as
-// empty and replace what the officer has written.
-func (r *Request) ReadForm() error {
-	err := r.ParseForm()
-	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return FormTooLargeError()
-	}
-	return err
 }

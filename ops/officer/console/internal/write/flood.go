@@ -224,6 +224,9 @@ func submitFlood(r *request, i *session.Session) (*web.Response, error) {
 		return nil, err
 	}
 	x := r.signing.floods.find(i)
+	if x == nil && r.PostForm.Get("do") != "clear" && r.PostedWords() != nil { // the log is gone
+		return nil, fault.Say(hotline.CodeStale, "", "sheet-gone")
+	}
 	if x == nil || r.PostForm.Get("do") == "clear" {
 		r.signing.floods.drop(x)
 		return web.Redirect("/report/" + i.Name), nil

@@ -14,9 +14,6 @@ import (
 // submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
 // for it.
 func submitForm(r *request) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	i, f, u, err := r.formFromURL()
 	if err == nil && r.IsUpload() {
 		err = r.readUpload(u)

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console/internal/read"
@@ -11,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
@@ -19,6 +21,12 @@ func handleHandover(r *request, i *session.Session) (*web.Response, error) {
 	label, quoted := r.TLPFromForm(schema.TLP), r.TLPFromForm(schema.Quoted)
 	a := form.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
 		schema.Quoted: {quoted.String()}}
+	if l, ok := codebook.ParseLanguage(r.PostFormValue(schema.Language)); ok {
+		// The language of the proposal gives every reader the direction of its lines.
+		if tag := prose.LanguageOf(a.Text(schema.Text), string(l)); tag != "" {
+			a[schema.Language] = []string{tag}
+		}
+	}
 	if label != quoted { // Untouched, the label follows what the officer has added to the text.
 		a[schema.TLP] = []string{label.String()}
 	}
@@ -42,9 +50,12 @@ func (a *handover) show(r *request, c *confirmation, frame signingPage) *web.Res
 		return a.showError(r, err)
 	}
 	page.Handover = &handoverNews{}
+	if page.Handover.Replaces, err = c.in.Log().HandoversReplacedBy(r.Context(), a.list[0].unsigned.Whole()); err != nil {
+		return a.showError(r, err)
+	}
 	if now := read.ProposeHandover(r.Request, c.in); now != nil && a.proposal != "" && a.proposal != now.ID {
 		page.Handover.Caution = r.Translate("shift-outdated")
-		page.Handover.compare(history.TextOf(a.list[0].message.Body), now)
+		page.Handover.compare(history.TextOf(a.list[0].message.Body), now, r.Language())
 	}
 	return confirmationTemplate.Show(r.Translate("sign"), page)
 }
@@ -57,23 +68,23 @@ func (r *request) newsForSuccessor(i *session.Session, d *history.Draft) *handov
 		return nil
 	}
 	news := &handoverNews{Signed: h.Issued}
-	if now := read.ProposeHandover(r.Request, i); now != nil && news.compare(history.TextOf(d.Body), now) {
+	if now := read.ProposeHandover(r.Request, i); now != nil && news.compare(history.TextOf(d.Body), now, r.Language()) {
 		news.Caution = r.Translate("shift-differs")
 	}
 	return news
 }
 
 // compare sets the present proposal beside a text, and reports whether that lacks any of its lines.
-func (n *handoverNews) compare(text string, now *read.HandoverProposal) (lacksLines bool) {
+func (n *handoverNews) compare(text string, now *read.HandoverProposal, language codebook.Language) (lacksLines bool) {
 	has := map[string]bool{"": true}
 	for line := range strings.Lines(text) {
 		has[strings.TrimSpace(line)] = true
 	}
-	n.TLP = now.TLP
+	n.TLP, n.Language = now.TLP, language
 	for line := range strings.Lines(now.Text) {
-		line = strings.TrimSpace(line)
-		n.Lines = append(n.Lines, proposedLine{line, !has[line]})
-		lacksLines = lacksLines || !has[line]
+		isLacking := !has[strings.TrimSpace(line)]
+		n.Lines = append(n.Lines, proposedLine{strings.TrimSuffix(line, "\n"), isLacking})
+		lacksLines = lacksLines || isLacking
 	}
 	return lacksLines
 }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
@@ -69,6 +70,14 @@ func (a *release) sign(r *request, c *confirmation, given review.Consent) error 
 		c.in.NoteSigning(sent.All()...)
 	}
 	return err
+}
+
+// refused offers no second try for a draft that is gone.
+func (a *release) refused(r *request, c *confirmation, err error) (*web.Response, error) {
+	if fault.IsNotFound(err) && a.act.Sent() == nil {
+		return nil, err
+	}
+	return a.usualAct.refused(r, c, err)
 }
 
 func (a *release) outcome(r *request, c *confirmation) string {

@@ -76,9 +76,6 @@ func (p *plannedRota) layOut(differences []rota.Difference) (list []rotaDifferen
 }
 
 func submitRota(r *request, i *session.Session) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	// A browser ends lines with CR LF, and a page would show each CR as an unprintable character.
 	r.PostForm.Set("table", strings.ReplaceAll(r.PostForm.Get("table"), "\r\n", "\n"))
 	return r.planRota(i, r.PathValue("way"), r.PostForm, false), nil

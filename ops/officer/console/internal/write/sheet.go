@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
@@ -41,6 +42,9 @@ type handoverNews struct {
 	Caution string         // why the text may be out of date, or ""
 	Lines   []proposedLine // of the text that Shift proposes now, shown with a caution
 	TLP     hotline.TLP    // of Lines
+
+	Language codebook.Language // of Lines
+	Replaces []hotline.ID      // the author's earlier drafts, which signing withdraws
 }
 
 type proposedLine struct {

@@ -27,7 +27,8 @@ func (r *request) readUpload(u *session.UnsentForm) error {
 		return err
 	}
 	values, picked := url.Values{}, url.Values{}
-	for room := int64(auth.MaxForm); ; {
+	r.PostForm = values // so that a refusal on the way can give the words back
+	for room := int64(auth.MaxPost); ; {
 		part, err := parts.NextPart()
 		if errors.Is(err, io.EOF) {
 			break
@@ -52,8 +53,7 @@ func (r *request) readUpload(u *session.UnsentForm) error {
 		values.Add(part.FormName(), string(b))
 	}
 	maps.Copy(values, picked)
-	r.PostForm = values
-	return nil
+	return r.CheckFormSize()
 }
 
 // storeUpload makes a picked file the only one in dir, and returns its path. It keeps one byte more

@@ -3,8 +3,8 @@
 //
 // The script of a view listens on document, since elements come and go. The event "view" follows each
 // change of the page; its detail.moved is true for a new place. The event "stopped" says that the
-// window has lost the console, and "forget" that it must drop the texts it holds. A script
-// may import visit and patch.
+// window has lost the console, and "forget" that it must drop the texts it holds. "refused"
+// says that a posted form stays on the screen. A script may import visit and patch.
 //
 //   data-renew  (with an id) is renewed even after the officer has typed elsewhere in <main>
 //   data-keep   is never renewed
@@ -183,14 +183,41 @@ function announce(moved) {
 let changes = 0; // counts the changes that this window has heard of
 let visits = 0; // counts visits, so that a slow answer does not replace a later one
 
+const isText = (e) => e.matches('textarea, input:is(:not([type]), [type=text], [type=search])');
+
+// refuseInPlace shows in a form why it was refused, if the answer would take typed words off the
+// screen: an error page, or a line that is no page, as from a restarted console.
+function refuseInPlace(form, text) {
+  if (!form?.isConnected || ![...form.elements].some((e) => isText(e) && e.value.trim())) return false;
+  const page = new DOMParser().parseFromString(text, 'text/html');
+  const fresh = page.getElementById('view'), refusal = page.getElementById('refusal');
+  if (fresh && (!refusal || fresh.dataset.forgotten !== view.dataset.forgotten)) return false;
+
+  const notice = refusal?.content.firstElementChild ??
+    Object.assign(document.createElement('div'), { className: 'trouble', role: 'alert', textContent: text });
+  byId('form-refusal')?.remove();
+  for (const e of form.elements) e.removeAttribute('aria-invalid');
+  notice.id = 'form-refusal';
+  const field = [...form.elements].find((e) => isText(e) && e.name === refusal?.dataset.field);
+  if (field) field.after(notice);
+  else (form.querySelector(':scope > .stack') ?? form).prepend(notice);
+  field?.setAttribute('aria-invalid', 'true');
+  field?.focus({ preventScroll: true });
+  notice.scrollIntoView({ block: 'center' });
+  typed = true;
+  document.dispatchEvent(new Event('refused'));
+  return true;
+}
+
 // visit goes to a place of the console, or sends a form there.
-export async function visit(url, options) {
+export async function visit(url, options, form) {
   const known = changes, number = ++visits;
   const slow = setTimeout(() => { if (number === visits) setState({ waiting: true }); }, 1000);
   view.setAttribute('aria-busy', 'true');
   try {
     const answer = await fetch(url, options), text = await answer.text();
     if (number !== visits) return;
+    if (!answer.ok && !answer.redirected && refuseInPlace(form, text)) return;
     if (!show(text, true)) { location.assign(url); return; }
     const to = new URL(answer.url), next = to.pathname + to.search, { hash } = new URL(url, location);
     if (next !== place) history.pushState(null, '', next + hash);
@@ -275,7 +302,10 @@ document.addEventListener('submit', (e) => {
   const setting = (name) => e.submitter?.getAttribute('form' + name) ?? e.target.getAttribute(name);
   const data = new FormData(e.target, e.submitter), action = setting('action') ?? location.pathname;
   if (setting('method') !== 'post') visit(action + '?' + new URLSearchParams(data));
-  else visit(action, { method: 'POST', body: setting('enctype') === 'multipart/form-data' ? data : new URLSearchParams(data) });
+  else {
+    const body = setting('enctype') === 'multipart/form-data' ? data : new URLSearchParams(data);
+    visit(action, { method: 'POST', body }, byId('main').contains(e.target) ? e.target : null);
+  }
 });
 document.addEventListener('input', (e) => { if (byId('main').contains(e.target)) typed = true; });
 addEventListener('popstate', () => {

@@ -37,7 +37,9 @@ function restore() {
 // An edited text does not follow the news. Its form has a notice with the id of the newest proposal.
 function markOutdated() {
   for (const notice of view.querySelectorAll('[data-proposal]')) {
-    notice.hidden = notice.dataset.proposal === notice.closest('form').elements.proposal.value;
+    const { proposal, direction, text } = notice.closest('form').elements;
+    notice.hidden = notice.dataset.proposal === proposal.value;
+    text.dir = direction.value; // The officer may have changed the desk's language since.
   }
 }
 
@@ -68,6 +70,9 @@ function dropSubmitted() {
   for (const box of posting ? submitted : []) if (texts.delete(box)) store(box);
   submitted = [];
 }
+
+// A form that was refused is no longer on its way.
+document.addEventListener('refused', () => { posting = false; });
 
 document.addEventListener('submit', ({ target }) => {
   // The answer to a message that is still on its way will not be shown, but the message is sent.
