@@ -187,6 +187,9 @@ type typist struct {
 
 // answer returns the keys for what the terminal has shown, or "" if that is no question yet.
 func (t *typist) answer(screen string) string {
+	if strings.HasSuffix(screen, "(+ changes them) ") { // the form was refused, and offers another try
+		return "n\n"
+	}
 	book := codebook.Open(codebook.English)
 	switch {
 	case atReview.MatchString(screen):
