@@ -28,10 +28,10 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/network"
 )
@@ -267,7 +267,7 @@ func (d *openDesk) pair() {
 type listedItem struct {
 	kind, section string
 	TLP           hotline.TLP
-	Task          *words.Task
+	Task          *board.Task
 }
 
 // list returns what is open now, as the list will have it after some time.

@@ -13,17 +13,17 @@ import (
 // Promise: the answers to one flood are one alarm, and push no other FLASH down. A warning in one
 // of the flood's cases is no answer.
 func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
-	flood := new(words.AttackCard)
-	var attacks []words.Attack
-	var agenda words.Agenda
+	flood := new(board.Flood)
+	var attacks []board.AttackRow
+	var agenda board.Agenda
 	ring := func(from hotline.Party, kind hotline.Kind, in hotline.CaseID) {
-		agenda.Alarms = append(agenda.Alarms, words.Task{Header: &hotline.Header{Kind: kind}, Body: new(hotline.Words),
+		agenda.Alarms = append(agenda.Alarms, board.Task{Header: &hotline.Header{Kind: kind}, Body: new(hotline.Words),
 			DutyView: desk.DutyView{Class: hotline.DutyAcknowledge, Peer: from, Case: &in, Status: hotline.Actual,
 				Precedence: hotline.Flash}})
 	}
 	for n, state := range []hotline.Party{"XB", "XC", "XD", "XE", "XF"} {
 		in := hotline.CaseID{Party: "XA", ID: hotline.ID{byte(n)}}
-		attacks = append(attacks, words.Attack{Card: flood})
+		attacks = append(attacks, board.AttackRow{Flood: flood})
 		attacks[n].ID = in
 		ring(state, hotline.KindReply, in)
 	}
@@ -48,12 +48,12 @@ func TestAnswersToAFloodPushNoFlashDown(t *testing.T) {
 // remains, and without what depends on the stricter statements.
 func TestTaskUpToALabel(t *testing.T) {
 	const red, amber, green = hotline.TLPRed, hotline.TLPAmber, hotline.TLPGreen
-	labelled := func(label hotline.TLP) words.Task { return words.Task{Header: &hotline.Header{TLP: label}} }
+	labelled := func(label hotline.TLP) board.Task { return board.Task{Header: &hotline.Header{TLP: label}} }
 	correction, flood, carrier := labelled(green), labelled(green), labelled(green)
-	correction.Parts = []words.Task{labelled(red)}
-	flood.Together = []words.Task{labelled(red)}
+	correction.Parts = []board.Task{labelled(red)}
+	flood.Together = []board.Task{labelled(red)}
 	carrier.Quoted = red
-	for name, task := range map[string]words.Task{"correction": correction, "flood": flood, "automatic alert": carrier} {
+	for name, task := range map[string]board.Task{"correction": correction, "flood": flood, "automatic alert": carrier} {
 		if part, _ := board.TaskUpTo(&task, amber); part != nil {
 			t.Errorf("a %s with a stricter part remains", name)
 		}

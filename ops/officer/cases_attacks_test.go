@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
@@ -18,7 +19,7 @@ import (
 
 // rows returns each row of the attacks as "VICTIM<OTHER: MOVERS MOVE", with a "+" for each case
 // that has joined it.
-func (d *memoryDesk) rows(index *cases.Index) (string, []words.Attack) {
+func (d *memoryDesk) rows(index *cases.Index) (string, []board.AttackRow) {
 	d.Helper()
 	list, _, err := d.session.Reader().Attacks(d.Context(), index, &d.status)
 	d.must(err)
@@ -29,7 +30,7 @@ func (d *memoryDesk) rows(index *cases.Index) (string, []words.Attack) {
 	return strings.Join(rows, ", "), list
 }
 
-func (d *memoryDesk) expectRows(want string) []words.Attack {
+func (d *memoryDesk) expectRows(want string) []board.AttackRow {
 	d.Helper()
 	got, list := d.rows(new(cases.Index))
 	if got != want {
@@ -82,7 +83,7 @@ func TestRowTellsOfAReportersCorrection(t *testing.T) {
 	d.ask("XA", "XC", firstSource, secondSource)
 	d.correctReport(report, firstSource, hotline.TLPAmber)
 	row := d.expectRows("XA<XC+: [XC] stop")[0]
-	remarks := strings.Join(inEnglish().AttackText(&row, "XA").StepTexts, " ")
+	remarks := strings.Join(board.TextOfRow(inEnglish(), &row, "XA").StepTexts, " ")
 	if !strings.Contains(remarks, secondSource) || strings.Contains(remarks, firstSource) {
 		t.Errorf("the remarks are %q", remarks)
 	}
@@ -94,8 +95,8 @@ func TestTaskHasTheLabelOfItsWrongValues(t *testing.T) {
 	d := newMemoryDesk(t)
 	report := d.receiveReport(trafficFrom(firstSource, secondSource), withLabel(hotline.TLPRed))
 	d.correctReport(report, firstSource, hotline.TLPRed)
-	task := words.Task{DutyView: desk.DutyView{Subject: report.ID}}
-	words.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
+	task := board.Task{DutyView: desk.DutyView{Subject: report.ID}}
+	board.MarkTask(&task, d.expectRows("XA<XB: [XA] ask")[0].File)
 	if task.Wrong == nil || task.TLP() != hotline.TLPRed {
 		t.Errorf("%q under %v", task.Wrong, task.TLP())
 	}

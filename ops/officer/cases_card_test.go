@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
@@ -32,7 +33,7 @@ func (d *memoryDesk) statusText() string {
 	_, rows := d.rows(new(cases.Index))
 	var out strings.Builder
 	sheet := terminal.NewSheet(&out, inEnglish().Book)
-	sheet.WriteAttacks(&words.Overview{Attacks: rows}, &d.status, func(*words.Task) string { return "" })
+	sheet.WriteAttacks(&board.Overview{Attacks: rows}, &d.status, func(*board.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 
@@ -53,8 +54,8 @@ func TestRequestsOfOneActAreOneCard(t *testing.T) {
 	d.tell(flood[0], hotline.TrafficEnded, withLabel(hotline.TLPRed))
 	d.answer(flood[1], hotline.ResultRefused)
 	d.onlyLive(other, flood[1])
-	rows := words.FoldCards(d.expectRows("XA<XC: [XA] decide, XA<XB: [XB] stop"))
-	if card := rows[0].Card; card == nil || len(card.Rows) != 2 || card.Incomplete || rows[0].TLP != hotline.TLPRed || rows[1].Card != nil {
+	rows := board.FoldFloods(d.expectRows("XA<XC: [XA] decide, XA<XB: [XB] stop"))
+	if card := rows[0].Flood; card == nil || len(card.Rows) != 2 || card.Incomplete || rows[0].TLP != hotline.TLPRed || rows[1].Flood != nil {
 		t.Fatalf("the rows are %+v", rows)
 	}
 	d.wantMatch(d.statusText(), inLineOf("XC", "Declines")+`.*`+inLineOf("XB", "has ended")+`.*Our turn[^\n]*\(XC\)`)
@@ -100,8 +101,8 @@ func TestLargeCardLeavesRoomAndSaysWhatItLacks(t *testing.T) {
 	}
 	d.onlyLive(append([]*hotline.Statement{other}, d.askTogether(states...)[:128]...)...)
 	_, all := d.rows(new(cases.Index))
-	rows := words.FoldCards(all)
-	if len(rows) != 2 || rows[0].Card == nil || !rows[0].Card.Incomplete || rows[1].ID != *other.InCase() {
+	rows := board.FoldFloods(all)
+	if len(rows) != 2 || rows[0].Flood == nil || !rows[0].Flood.Incomplete || rows[1].ID != *other.InCase() {
 		t.Fatalf("%d entries", len(rows))
 	}
 	d.wantMatch(d.statusText(), "may have asked more states")
@@ -116,7 +117,7 @@ func TestCardHoldsOnlyWaitsInTime(t *testing.T) {
 	_, rows := d.rows(new(cases.Index))
 	d.wantMatch(d.statusText(), inLineOf("XB", inEnglish().Text("situation.due-first")))
 	for step, want := range map[desk.Step]bool{desk.StepWait: true, desk.StepTelephone: false} {
-		if got := rows[0].Card.Holds(&words.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
+		if got := rows[0].Flood.Holds(&board.Task{DutyView: duty, Count: 1, Item: desk.Item{Step: step}}); got != want {
 			t.Errorf("step %s is held: %t", step, got)
 		}
 	}
@@ -157,7 +158,7 @@ func TestListIsNoNewerMessage(t *testing.T) {
 	list := casefile.Statement{ID: hotline.ID{3}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", To: request.To, Body: listBody}
 	for want, statements := range map[string][]casefile.Statement{"": {request, list}, "from XA": {request, text, list}} {
 		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, statements)
-		got := strings.Join(inEnglish().AttackText(&words.Attack{First: f.Attacks()[0]}, "XA").StepTexts, " ")
+		got := strings.Join(board.TextOfRow(inEnglish(), &board.AttackRow{First: f.Attacks()[0]}, "XA").StepTexts, " ")
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("the remarks are %q, want %q", got, want)
 		}
@@ -202,11 +203,11 @@ func TestLaterRoundJoinsItsFlood(t *testing.T) {
 				d.tell(first, hotline.TrafficEnded)
 			}
 			d.onlyLive(later...)
-			hasBoth := func(a words.Attack) bool {
+			hasBoth := func(a board.AttackRow) bool {
 				holds := func(st *hotline.Statement) bool {
-					return slices.ContainsFunc(a.Card.Rows, func(x words.Attack) bool { return x.ID == *st.InCase() })
+					return slices.ContainsFunc(a.Flood.Rows, func(x board.AttackRow) bool { return x.ID == *st.InCase() })
 				}
-				return a.Card != nil && holds(first) && holds(later[0]) && !a.Card.Incomplete
+				return a.Flood != nil && holds(first) && holds(later[0]) && !a.Flood.Incomplete
 			}
 			if _, rows := d.rows(new(cases.Index)); slices.ContainsFunc(rows, hasBoth) != c.joins {
 				t.Errorf("the list joins them: %t", !c.joins)

@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: nobody is advised to unblock an address that still stands, here or in another real
@@ -21,27 +21,27 @@ func TestAdviceToUnblock(t *testing.T) {
 	all, second := f.Text("write.listing-advice-retracted"), f.Text("write.listing-advice-only", "list", secondSource)
 	kept := f.Text("write.listing-advice-elsewhere", "list", firstSource)
 	for name, c := range map[string]struct {
-		change func(*words.Attack)
+		change func(*board.AttackRow)
 		unread int
 		want   []string
 	}{
-		"another attack":   {func(*words.Attack) {}, 0, []string{kept, second}},
-		"not all compared": {func(*words.Attack) {}, 1, []string{kept, f.Text("write.listing-advice-unchecked")}},
-		"this case":        {func(a *words.Attack) { a.ID = here }, 0, []string{all}},
-		"an exercise":      {func(a *words.Attack) { a.Status = hotline.Exercise }, 0, []string{all}},
-		"ended":            {func(a *words.Attack) { a.First.Traffic = casefile.Ended }, 0, []string{all}},
-		"our own request": {func(a *words.Attack) { a.First.Began, a.First.About = request, request }, 0, []string{
+		"another attack":   {func(*board.AttackRow) {}, 0, []string{kept, second}},
+		"not all compared": {func(*board.AttackRow) {}, 1, []string{kept, f.Text("write.listing-advice-unchecked")}},
+		"this case":        {func(a *board.AttackRow) { a.ID = here }, 0, []string{all}},
+		"an exercise":      {func(a *board.AttackRow) { a.Status = hotline.Exercise }, 0, []string{all}},
+		"ended":            {func(a *board.AttackRow) { a.First.Traffic = casefile.Ended }, 0, []string{all}},
+		"our own request": {func(a *board.AttackRow) { a.First.Began, a.First.About = request, request }, 0, []string{
 			f.Text("write.listing-advice-ours", "list", firstSource, "command", "hotline send supplement "+request.ID.Short()+" --wrong ADDRESS"),
 			second}},
 	} {
-		other := words.Attack{First: casefile.Attack{Victim: "XA", Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}
+		other := board.AttackRow{First: casefile.Attack{Victim: "XA", Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}
 		other.Status = hotline.Actual
 		c.change(&other)
-		if got := cases.ElsewhereOf(here, hotline.Actual, retracted, []words.Attack{other}, c.unread).Advice(f, retracted); !slices.Equal(got, c.want) {
+		if got := cases.ElsewhereOf(here, hotline.Actual, retracted, []board.AttackRow{other}, c.unread).Advice(f, retracted); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
-	open := []words.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}}
+	open := []board.AttackRow{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(firstSource)}}
 	if got := cases.ElsewhereOf(here, 0, retracted[:1], open, 0).Advice(f, retracted[:1]); !slices.Equal(got, []string{kept}) {
 		t.Errorf("nothing is free: %q", got)
 	}

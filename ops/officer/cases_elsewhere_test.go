@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
-	"example.org/hotline/ops/officer/words"
 )
 
 type oneIndicator string
@@ -31,7 +31,7 @@ func TestAttacksShareAnAddressInAnySpelling(t *testing.T) {
 		{"ET SCAN", "ET SCAN", ""},
 	} {
 		for _, pair := range [][2]string{{x.one, x.other}, {x.other, x.one}} {
-			open := []words.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(pair[0])}}
+			open := []board.AttackRow{{First: casefile.Attack{Traffic: casefile.Seen}, Listings: oneIndicator(pair[0])}}
 			got := ""
 			for _, a := range cases.AttacksListing(open, pair[1:]) {
 				got = strings.Join(a.Values, " ")
@@ -51,7 +51,7 @@ func (l listings) Addresses() []indicators.Listing { return l }
 // row's.
 func TestSharedValuesKeepTheirLabel(t *testing.T) {
 	const green, red = "198.51.100.31", "198.51.100.99"
-	open := []words.Attack{{First: casefile.Attack{Traffic: casefile.Seen}, TLP: hotline.TLPGreen, Listings: listings{
+	open := []board.AttackRow{{First: casefile.Attack{Traffic: casefile.Seen}, TLP: hotline.TLPGreen, Listings: listings{
 		{Indicator: green, State: indicators.Added, TLP: hotline.TLPGreen},
 		{Indicator: red, State: indicators.Added, TLP: hotline.TLPRed}}}}
 	for value, want := range map[string]hotline.TLP{green: hotline.TLPGreen, "198.51.100.0/24": hotline.TLPRed} {

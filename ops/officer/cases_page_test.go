@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/words"
 )
@@ -31,7 +32,7 @@ func (d *memoryDesk) owe(st *hotline.Statement, classes ...hotline.Duty) {
 	}
 }
 
-func (d *memoryDesk) pageOf(st *hotline.Statement) *words.Case {
+func (d *memoryDesk) pageOf(st *hotline.Statement) *board.Case {
 	d.Helper()
 	page, err := d.session.Reader().Case(d.Context(), new(cases.Index), *st.InCase(), 0)
 	d.must(err)

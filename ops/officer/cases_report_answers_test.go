@@ -13,8 +13,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/quick"
@@ -47,7 +47,7 @@ func newTwelveParties(t *testing.T) func(*testing.T) *memoryDesk {
 }
 
 // parts returns the English brief and record of a report, without their markup.
-func (d *memoryDesk) parts(r *words.Report, err error) (brief, record string) {
+func (d *memoryDesk) parts(r *board.Report, err error) (brief, record string) {
 	d.Helper()
 	d.must(err)
 	var page strings.Builder

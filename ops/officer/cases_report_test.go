@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: the report of a period has each attack that goes on, once, even an older one. It counts
@@ -35,7 +35,7 @@ func TestPeriodReportKeepsRealAttacks(t *testing.T) {
 }
 
 // printed returns the English page of a report, without its markup.
-func (d *memoryDesk) printed(r *words.Report, err error) string {
+func (d *memoryDesk) printed(r *board.Report, err error) string {
 	d.Helper()
 	d.must(err)
 	var page strings.Builder

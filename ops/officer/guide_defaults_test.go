@@ -9,12 +9,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/words"
 )
 
 // proposed returns the answer that a form proposes for a question.
@@ -234,7 +234,7 @@ func TestCommandOfAStep(t *testing.T) {
 	for do, want := range map[casefile.Action]string{casefile.RelayEnd: "--traffic ended ", casefile.Confirm: "ended|continues",
 		casefile.LookAgain: "--to XC", casefile.PassBack: "--to XB"} {
 		kind, _ := do.Form()
-		got := words.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}})
+		got := board.Command(&casefile.Step{Do: do, Form: kind, Party: "XC", About: &casefile.Statement{From: "XB"}})
 		if !strings.Contains(got+" ", want) {
 			t.Errorf("%s: %s", do, got)
 		}

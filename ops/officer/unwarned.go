@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/words"
 )
@@ -22,7 +23,7 @@ type UnwarnedNotice struct {
 
 // UnwarnedNotices returns a notice for each assessment in c whose parties have neither a warning
 // nor a draft.
-func UnwarnedNotices(ctx context.Context, r *cases.Reader, f *words.Formatter, c *words.Case) (list []UnwarnedNotice) {
+func UnwarnedNotices(ctx context.Context, r *cases.Reader, f *words.Formatter, c *board.Case) (list []UnwarnedNotice) {
 	var told []hotline.ID
 	for _, duty := range c.Unwarned {
 		if slices.Contains(told, duty.Subject) {

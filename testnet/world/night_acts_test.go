@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -281,7 +282,7 @@ func (n *night) flood(p *Party) {
 }
 
 // look returns what hotline status and the screen Now show to the officer.
-func (d *atDesk) look() (*desk.StatusView, *words.Agenda, error) {
+func (d *atDesk) look() (*desk.StatusView, *board.Agenda, error) {
 	status, err := d.Reader().StatusWithAllDuties(d.ctx)
 	if err != nil {
 		return nil, nil, err
@@ -323,7 +324,7 @@ func (n *night) doOneTask(p *Party) {
 			if err != nil {
 				return err
 			}
-			tasks := slices.DeleteFunc(slices.Concat(a.Alarms, a.Tasks), func(t words.Task) bool { return t.Action == 0 })
+			tasks := slices.DeleteFunc(slices.Concat(a.Alarms, a.Tasks), func(t board.Task) bool { return t.Action == 0 })
 			if len(tasks) == 0 {
 				return errNothingToDo
 			}
@@ -332,17 +333,17 @@ func (n *night) doOneTask(p *Party) {
 	}
 }
 
-func (d *atDesk) doTask(t words.Task) error {
+func (d *atDesk) doTask(t board.Task) error {
 	switch t.Action {
-	case words.Acknowledge:
+	case board.Acknowledge:
 		return d.acknowledge(t.Subject, new(hotline.Note))
-	case words.AcknowledgeAll:
+	case board.AcknowledgeAll:
 		return d.acknowledgeAll(t.Peer)
-	case words.Release:
+	case board.Release:
 		return d.release(t.Subject)
-	case words.Telephone:
+	case board.Telephone:
 		return d.take(t.Peer)
-	case words.FillForm:
+	case board.FillForm:
 		return d.sendForm(form.Of(t.Form), t.Subject.String(), nil)
 	}
 	return errNothingToDo

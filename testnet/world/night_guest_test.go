@@ -7,9 +7,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/words"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return dutiesCanBeDone{} }) }
@@ -75,7 +75,7 @@ func (n *night) warnAcross(moment hotline.Time) {
 // doAllTasks lets a liaison and an operator try each task between the guest and a host.
 func (n *night) doAllTasks(p *Party) {
 	for _, post := range []string{"L1", "O1"} {
-		var tasks []words.Task
+		var tasks []board.Task
 		n.as(p, post, "look at Now", func(d *atDesk) error {
 			_, a, err := d.look()
 			if err == nil {
@@ -96,7 +96,7 @@ func (n *night) doAllTasks(p *Party) {
 var barring = []hotline.Code{hotline.CodeWrongAddressee, hotline.CodeConvention, hotline.CodeObserver, hotline.CodeNoPart}
 
 // doOffered does a task, and notes if its duty cannot be done that way.
-func (d *atDesk) doOffered(t words.Task) error {
+func (d *atDesk) doOffered(t board.Task) error {
 	n, version := d.n, d.n.conventionVersion()
 	err := d.doTask(t)
 	if err == nil || t.Class == 0 {

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/words"
@@ -27,7 +28,7 @@ type caseLook struct {
 	party  *Party
 	at     hotline.Time
 	status *desk.StatusView
-	desk   *words.Case
+	desk   *board.Case
 	listed *words.CaseSummary // its row in the list of cases
 	inbox  []desk.InboxItem
 	// The marks on the screen, those of them that it shows as retracted, and those of each export.

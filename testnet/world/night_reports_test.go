@@ -9,9 +9,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	printed "example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/words"
 )
 
 func init() { nightChecks = append(nightChecks, func() nightCheck { return new(reportsKeepLabels) }) }
@@ -61,7 +61,7 @@ func (c *reportsKeepLabels) step(n *night) {
 	}
 }
 
-func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *words.Report) {
+func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *board.Report) {
 	var page bytes.Buffer
 	d.n.Must(printed.Write(&page, made, codebook.Open(codebook.English)))
 	label := html.UnescapeString(string(printedLabel.FindSubmatch(page.Bytes())[1]))

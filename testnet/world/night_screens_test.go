@@ -6,7 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/board"
 )
 
 // This file is the part of somebodyIsWoken that judges what the woken officer sees.
@@ -43,7 +43,7 @@ func (d *atDesk) screen() (*screen, error) {
 	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
 		parts := t.Parts // one card shows those of a correction, at the place of the most urgent
 		if parts == nil {
-			parts = []words.Task{t}
+			parts = []board.Task{t}
 		}
 		for _, part := range parts {
 			part.Precedence = t.Precedence
@@ -54,7 +54,7 @@ func (d *atDesk) screen() (*screen, error) {
 	return s, nil
 }
 
-func rowOfTask(t *words.Task) screenRow {
+func rowOfTask(t *board.Task) screenRow {
 	row := screenRow{DutyView: t.DutyView, cause: t.Item.Cause, count: t.Count}
 	if t.Signer != "" {
 		row.cause, row.draft, row.signer = desk.CauseDraft, t.Header, t.Signer

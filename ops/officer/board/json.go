@@ -87,14 +87,14 @@ type listedAnswer struct {
 }
 
 // NewListing lists the situations of what is open, and the attacks that a report has as ended.
-func NewListing(open *List, period *words.Report) *Listing {
+func NewListing(open *List, period *Report) *Listing {
 	l := &Listing{Open: seq.Map(New(open).Situations, listedOf), Complete: open.IsComplete() && len(open.OlderBusiness) == 0,
 		EndedSince: period.Since, EndedComplete: !period.Incomplete && !period.Stale && period.MoreCases == 0}
 	l.Complete = l.Complete && !slices.ContainsFunc(l.Open, func(x listed) bool { return x.Incomplete })
 	_, past := OfReport(period)
 	for _, s := range past.Attacks() {
 		// An attack stays open while we have still to pass its end on.
-		isOpen := func(a *words.Attack) bool { return a.First.GoesOn() || a.Movers != nil }
+		isOpen := func(a *AttackRow) bool { return a.First.GoesOn() || a.Movers != nil }
 		if !s.Incomplete && !slices.ContainsFunc(s.Rows, isOpen) {
 			l.Ended = append(l.Ended, listedOf(s))
 		}

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Line is how an attack stands between us and one other state.
@@ -21,7 +20,7 @@ type Line struct {
 	Deadlines []Deadline // of both sides, the earliest first
 	Label     hotline.TLP
 
-	Row    *words.Attack    // in which the state takes part
+	Row    *AttackRow       // in which the state takes part
 	Attack *casefile.Attack // between us and the state
 }
 
@@ -89,7 +88,7 @@ func (s *Situation) addLines() {
 
 // linesOf returns the lines of a row: one for each of its victims or for the state that attacks us,
 // and one for each state to which we have passed the request on.
-func (s *Situation) linesOf(a *words.Attack) (lines []*Line) {
+func (s *Situation) linesOf(a *AttackRow) (lines []*Line) {
 	self, first := s.list.Self(), &a.First
 	add := func(of *casefile.Attack, role Role) {
 		l := &Line{State: of.Peer(self), Role: role, Row: a, Attack: of, Label: labelOf(a.TLP)}
@@ -266,7 +265,7 @@ func (l *Line) rank(now hotline.Time) int {
 
 // OursBy returns the first deadline of our turn in some rows, or 0. That is the deadline of the
 // move itself, or else that of our reply.
-func (s *Situation) OursBy(rows []*words.Attack) (first hotline.Time) {
+func (s *Situation) OursBy(rows []*AttackRow) (first hotline.Time) {
 	for _, l := range s.Lines {
 		move := cmp.Or(l.Row.Move.Duty, &desk.DutyView{Class: hotline.DutyReply})
 		for _, d := range slices.Concat(l.Deadlines, s.Deadlines) {

@@ -75,12 +75,12 @@ type Item struct {
 	// Follows is set for a report that is due after another one of the same party and case.
 	Follows bool
 	// Flood is set for each of several answers to one flood that ring. They are one alarm.
-	Flood *words.AttackCard
+	Flood *Flood
 
-	Task   *words.Task
-	Attack *words.Attack // see [words.FoldCards]
+	Task   *Task
+	Attack *AttackRow // see [words.FoldFloods]
 	Marked *words.MarkedCase
-	Unsent *words.UnsentList
+	Unsent *UnsentList
 	Notice *desk.Item
 
 	isOwn bool // the task is this officer's to do
@@ -88,7 +88,7 @@ type Item struct {
 
 // List is all that is open under one convention. The overview says what it may lack.
 type List struct {
-	*words.Overview
+	*Overview
 	Items []Item // by section, and in each the most urgent first
 	// InRows holds the tasks that the rows of attacks stand for. They are not among Items.
 	InRows []Item
@@ -104,10 +104,10 @@ func (l *List) Self() hotline.Party { return l.self }
 func (l *List) Now() hotline.Time { return l.now }
 
 // NewList makes the list from the parts that were read for a status. now is the group's time.
-func NewList(o *words.Overview, status *desk.StatusView, now hotline.Time) *List {
+func NewList(o *Overview, status *desk.StatusView, now hotline.Time) *List {
 	l := &List{Overview: o, self: status.Party, now: now}
 	l.Items = Alarms(&o.Agenda, o.Attacks)
-	rows := words.FoldCards(o.Attacks)
+	rows := FoldFloods(o.Attacks)
 	for n := range rows {
 		a := &rows[n]
 		l.add(Item{Kind: AttackItem, Attack: a, Status: a.Status, Precedence: a.Precedence, TLP: a.TLP, Case: &a.ID})
@@ -131,7 +131,7 @@ func NewList(o *words.Overview, status *desk.StatusView, now hotline.Time) *List
 
 // CountMessages returns for how many messages a task to acknowledge stands. A correction counts
 // once.
-func CountMessages(t *words.Task) uint64 {
+func CountMessages(t *Task) uint64 {
 	if t.Correction != nil {
 		return 1
 	}
@@ -140,9 +140,9 @@ func CountMessages(t *words.Task) uint64 {
 
 // Alarms returns only the items that ring, the most urgent first. The answers to a flood follow the
 // other alarms of their urgency, so that they push none out of sight. attacks may be out of date.
-func Alarms(a *words.Agenda, attacks []words.Attack) (items []Item) {
-	l := &List{Overview: &words.Overview{Agenda: *a}}
-	answers := map[*words.AttackCard]int{}
+func Alarms(a *Agenda, attacks []AttackRow) (items []Item) {
+	l := &List{Overview: &Overview{Agenda: *a}}
+	answers := map[*Flood]int{}
 	for n := range a.Alarms {
 		answers[floodOf(&a.Alarms[n], attacks)]++
 	}
@@ -161,21 +161,21 @@ func Alarms(a *words.Agenda, attacks []words.Attack) (items []Item) {
 		return 0
 	}
 	slices.SortStableFunc(l.Items, func(x, y Item) int {
-		return cmp.Or(words.CompareUrgency(x.Task, y.Task), place(x)-place(y))
+		return cmp.Or(CompareUrgency(x.Task, y.Task), place(x)-place(y))
 	})
 	return l.Items
 }
 
 // floodOf returns the flood of ours to which a task is one state's answer, or nil. A warning, a
 // request or a correction in such a case is news of its own.
-func floodOf(t *words.Task, attacks []words.Attack) *words.AttackCard {
+func floodOf(t *Task, attacks []AttackRow) *Flood {
 	isAnswer := t.Class == hotline.DutyAcknowledge && t.Header != nil && t.Body != nil && t.Correction == nil &&
 		(t.Header.Kind == hotline.KindReply || t.Header.Kind == hotline.KindText)
 	if !isAnswer || t.Case == nil || t.Item.AllCases {
 		return nil
 	}
-	if n := slices.IndexFunc(attacks, func(a words.Attack) bool { return a.ID == *t.Case }); n >= 0 {
-		return attacks[n].Card
+	if n := slices.IndexFunc(attacks, func(a AttackRow) bool { return a.ID == *t.Case }); n >= 0 {
+		return attacks[n].Flood
 	}
 	return nil
 }
@@ -185,12 +185,12 @@ func (l *List) add(it Item) {
 	l.Items = append(l.Items, it)
 }
 
-func itemOf(k ItemKind, t *words.Task) Item {
+func itemOf(k ItemKind, t *Task) Item {
 	return Item{Kind: k, Task: t, Status: t.Status, Precedence: PrecedenceOf(t), TLP: t.TLP(), Case: t.Case}
 }
 
 // addTasks adds the tasks that do not ring, and the open business. rows are the attacks, folded.
-func (l *List) addTasks(rows []words.Attack) {
+func (l *List) addTasks(rows []AttackRow) {
 	var items, resting []Item
 	for n := range l.Tasks {
 		items = append(items, l.taskItem(TaskItem, &l.Tasks[n], true))
@@ -215,7 +215,7 @@ func (l *List) addTasks(rows []words.Attack) {
 	markFollowingReports(items)
 	slices.SortStableFunc(items, func(x, y Item) int { return CompareTasks(&x, &y) })
 	for _, it := range slices.Concat(items, resting) {
-		isOnCard := slices.ContainsFunc(rows, func(a words.Attack) bool { return a.Card.Holds(it.Task) })
+		isOnCard := slices.ContainsFunc(rows, func(a AttackRow) bool { return a.Flood.Holds(it.Task) })
 		if it.Kind == TaskItem && (isOnCard || it.Task.IsToldBy(l.Attacks)) {
 			l.InRows = append(l.InRows, it)
 		} else {
@@ -224,7 +224,7 @@ func (l *List) addTasks(rows []words.Attack) {
 	}
 }
 
-func (l *List) taskItem(k ItemKind, t *words.Task, isOwn bool) Item {
+func (l *List) taskItem(k ItemKind, t *Task, isOwn bool) Item {
 	it := itemOf(k, t)
 	it.isOwn = isOwn
 	it.Section = l.sectionOf(&it)
@@ -233,7 +233,7 @@ func (l *List) taskItem(k ItemKind, t *words.Task, isOwn bool) Item {
 
 // isAbout reports whether a task is our one duty to answer the call or the request for help of a
 // row. After an interim answer, that is the duty's subject.
-func isAbout(duty, row *words.Task) bool {
+func isAbout(duty, row *Task) bool {
 	isReply := func(a words.BusinessAnswer) bool { return a.ID == duty.Subject }
 	isAnswer := duty.Class == hotline.DutyConsult || duty.Class == hotline.DutyAssist
 	return isAnswer && duty.Count <= 1 && duty.Item.Cause == desk.CauseDuty &&
@@ -241,7 +241,7 @@ func isAbout(duty, row *words.Task) bool {
 }
 
 // withBusiness returns a duty that says all that a row of business does.
-func withBusiness(duty words.Task, row *words.Task) *words.Task {
+func withBusiness(duty Task, row *Task) *Task {
 	duty.Subject, duty.Header, duty.Body = row.Subject, row.Header, row.Body
 	duty.Business, duty.Quoted = row.Business, row.Quoted
 	return &duty
@@ -266,11 +266,11 @@ func CompareTasks(x, y *Item) int {
 	case x.Section != y.Section:
 		return cmp.Compare(x.Section, y.Section)
 	case x.Section == LaterSection:
-		return words.CompareDeadlines(a, b)
+		return CompareDeadlines(a, b)
 	case x.Section == OursSection && a.Rank != b.Rank:
 		return a.Rank - b.Rank
 	}
-	return cmp.Or(words.CompareUrgency(a, b), words.CompareDeadlines(a, b))
+	return cmp.Or(CompareUrgency(a, b), CompareDeadlines(a, b))
 }
 
 // markFollowingReports sets Follows, and sorts the items by deadline.
@@ -280,7 +280,7 @@ func markFollowingReports(items []Item) {
 		by hotline.Party // "" for our party
 	}
 	seen := map[debt]bool{}
-	slices.SortStableFunc(items, func(x, y Item) int { return words.CompareDeadlines(x.Task, y.Task) })
+	slices.SortStableFunc(items, func(x, y Item) int { return CompareDeadlines(x.Task, y.Task) })
 	for n := range items {
 		t := items[n].Task
 		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(casefile.ReportDuties, t.Class) {
@@ -335,15 +335,15 @@ func IsNotice(x *desk.Item) bool {
 // hasAdmission reports whether a row of business stands for the admission about which the group has
 // paged.
 func (l *List) hasAdmission(x *desk.Item) bool {
-	return x.Cause == "admission" && x.Count <= 1 && x.Duty.Case != nil && slices.ContainsFunc(l.Business, func(t words.Task) bool {
+	return x.Cause == "admission" && x.Count <= 1 && x.Duty.Case != nil && slices.ContainsFunc(l.Business, func(t Task) bool {
 		return t.Header.Kind == hotline.KindAdmission && t.Peer == x.Duty.Peer && *t.Case == *x.Duty.Case
 	})
 }
 
 // hasTask reports whether a task stands for a draft.
 func (l *List) hasTask(draft *desk.Item) bool {
-	isDraft := func(t words.Task) bool { return t.Subject == draft.Duty.Subject }
-	standsFor := func(t words.Task) bool {
+	isDraft := func(t Task) bool { return t.Subject == draft.Duty.Subject }
+	standsFor := func(t Task) bool {
 		return isDraft(t) || slices.ContainsFunc(t.Parts, isDraft) || slices.ContainsFunc(t.Together, isDraft)
 	}
 	return slices.ContainsFunc(l.Alarms, standsFor) || slices.ContainsFunc(l.Tasks, standsFor) ||
@@ -365,7 +365,7 @@ func (l *List) Without(omit func(Item) bool) *List {
 }
 
 // WithoutAlarms returns the list without the alarms that a screen shows in another place.
-func (l *List) WithoutAlarms(isShown func(words.Task) bool) *List {
+func (l *List) WithoutAlarms(isShown func(Task) bool) *List {
 	return l.Without(func(it Item) bool { return it.Rings && isShown(*it.Task) })
 }
 
@@ -377,7 +377,7 @@ func (l *List) ForHandover() *List { return l.Without(IsBesideHandover) }
 func (it *Item) Name(f *words.Formatter) string {
 	switch x := it.Notice; {
 	case it.Task != nil:
-		return f.TaskName(it.Task)
+		return TaskName(f, it.Task)
 	case it.Kind == AttackItem:
 		return f.Text("console.attacks")
 	case it.Kind == MarkedCaseItem:

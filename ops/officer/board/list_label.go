@@ -12,7 +12,7 @@ import (
 //
 // Only business has parts. A question remains if a position is stricter, but its count does not,
 // because a count would tell that position.
-func TaskUpTo(t *words.Task, ceiling hotline.TLP) (part *words.Task, isWhole bool) {
+func TaskUpTo(t *Task, ceiling hotline.TLP) (part *Task, isWhole bool) {
 	allows := func(label hotline.TLP) bool { return label == 0 || label >= ceiling }
 	if allows(t.TLP()) {
 		return t, true

@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
 )
 
 // soon is how near its deadline must be for a task to need the officer now.
@@ -65,7 +64,7 @@ func (l *List) sectionOfTask(it *Item) Section {
 
 // ActBy returns the time by which a task should be done, or 0. That is its deadline, unless it is
 // about a call for consultations that proposes an earlier time which is still ahead.
-func (l *List) ActBy(t *words.Task) hotline.Time {
+func (l *List) ActBy(t *Task) hotline.Time {
 	call, isCall := t.Body.(*hotline.Consult)
 	if isCall && call.Proposed > l.now && (t.Deadline == 0 || call.Proposed < t.Deadline) {
 		return call.Proposed
@@ -74,14 +73,14 @@ func (l *List) ActBy(t *words.Task) hotline.Time {
 }
 
 // RowsOf returns the rows that a folded row stands for.
-func RowsOf(a *words.Attack) []words.Attack {
-	if a.Card != nil {
-		return a.Card.Rows
+func RowsOf(a *AttackRow) []AttackRow {
+	if a.Flood != nil {
+		return a.Flood.Rows
 	}
-	return []words.Attack{*a}
+	return []AttackRow{*a}
 }
 
-func (l *List) needsUs(a words.Attack) bool { return slices.Contains(a.Movers, l.self) }
+func (l *List) needsUs(a AttackRow) bool { return slices.Contains(a.Movers, l.self) }
 
 // pagesUrgently reports whether the group pages this officer for an urgent item.
 func (l *List) pagesUrgently(x *desk.Item) bool {
@@ -90,7 +89,7 @@ func (l *List) pagesUrgently(x *desk.Item) bool {
 
 // PrecedenceOf returns the precedence of a task if it says how soon somebody has to act, and
 // otherwise 0. A report or a ratification has the precedence of its warning, but days or weeks.
-func PrecedenceOf(t *words.Task) hotline.Precedence {
+func PrecedenceOf(t *Task) hotline.Precedence {
 	if casefile.Action(t.Item.Cause).Rests() {
 		return 0 // it is listed as ROUTINE, whatever its case is
 	}
@@ -110,9 +109,9 @@ func (l *List) IsCalm() bool {
 }
 
 func forbidsCalm(it Item) bool {
-	isLoud := it.Rings && it.Task.AlarmSound() != words.RingChime
+	isLoud := it.Rings && it.Task.AlarmSound() != RingChime
 	// Nobody can end an attack with a party that has left, so it would forbid calm for a month.
-	canEnd := func(a words.Attack) bool { return !a.First.Absence.HasLeft() }
+	canEnd := func(a AttackRow) bool { return !a.First.Absence.HasLeft() }
 	isAttack := it.Kind == AttackItem && slices.ContainsFunc(RowsOf(it.Attack), canEnd)
 	return it.Section == AlarmSection || it.Section == OursSection || isAttack || isLoud
 }
@@ -143,7 +142,7 @@ func (l *List) isPressingBusiness(it Item) bool {
 }
 
 // NeedsColleague reports whether a task is ours and presses, but this officer cannot do it.
-func NeedsColleague(t words.Task) bool {
+func NeedsColleague(t Task) bool {
 	ours := t.Signer != "" || t.Class != 0 && history.WhoOwes(t.Class) == history.OwedByUs || t.Item.Step == desk.StepWrite
 	if step := casefile.Action(t.Item.Cause); step == casefile.Confirm || step == casefile.ConfirmEnd {
 		return false // We watch the traffic, and that can take days.
@@ -155,16 +154,16 @@ func NeedsColleague(t words.Task) bool {
 // the alarms. A flood counts once. An attack in which we only go on reporting counts by its tasks,
 // so not while the report is due in a month.
 func (l *List) CountOurTurn() (count uint64) {
-	ours := slices.DeleteFunc(slices.Clone(l.Attacks), func(a words.Attack) bool {
+	ours := slices.DeleteFunc(slices.Clone(l.Attacks), func(a AttackRow) bool {
 		return !slices.Contains(a.Movers, l.self) || a.First.Move == casefile.MoveReport
 	})
 	// The node may list a step in a row that, as this desk reads it, is not our turn.
 	theirs := slices.DeleteFunc(slices.Clone(l.Attacks), l.needsUs)
-	isTold := func(t *words.Task) bool { return t.IsToldBy(ours) || t.Class == 0 && t.IsToldBy(theirs) }
+	isTold := func(t *Task) bool { return t.IsToldBy(ours) || t.Class == 0 && t.IsToldBy(theirs) }
 	for _, it := range slices.Concat(l.Items, l.InRows) {
 		if it.Section == OursSection && it.Task != nil && !it.Follows && !isTold(it.Task) {
 			count++
 		}
 	}
-	return count + uint64(len(words.FoldCards(ours)))
+	return count + uint64(len(FoldFloods(ours)))
 }

@@ -89,7 +89,7 @@ func (m *Matter) hasNewerAnswer(than *Matter) bool {
 
 // awaits reports whether a task is the wait for a state's answer to the matter. After an interim
 // answer, that answer is the task's subject.
-func (m *Matter) awaits(t *words.Task) bool {
+func (m *Matter) awaits(t *Task) bool {
 	isAsked := slices.ContainsFunc(m.Answers, func(a words.BusinessAnswer) bool { return a.Party == t.Peer })
 	return t.Class.AwaitsReport() && isAsked && m.tells(t.Subject)
 }

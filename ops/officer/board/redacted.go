@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Redacted is like [Situation.UpTo] for readers who are not our officers, and takes other business
@@ -44,7 +43,7 @@ func (s *Situation) Redacted(ceiling hotline.TLP) *Situation {
 }
 
 // rowWithout returns a row whose deadlines and urgency do not follow from some statements.
-func rowWithout(a words.Attack, isStricter func(*casefile.Statement) bool) *words.Attack {
+func rowWithout(a AttackRow, isStricter func(*casefile.Statement) bool) *AttackRow {
 	a.Owed = slices.DeleteFunc(slices.Clone(a.Owed), func(d desk.DutyView) bool { return isStricter(a.File.Find(d.Subject)) })
 	a.Precedence = hotline.Routine
 	for _, x := range a.File.Statements {

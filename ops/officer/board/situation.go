@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Board is all that is open under one convention.
@@ -31,7 +30,7 @@ type Situation struct {
 	ActBy hotline.Time
 
 	// Rows holds the rows of an attack, the gravest first. It is nil for other business.
-	Rows       []*words.Attack
+	Rows       []*AttackRow
 	IsFlood    bool
 	Incomplete bool // we may have asked more states, whose cases were not read
 	LifeAtRisk bool
@@ -59,8 +58,8 @@ type Situation struct {
 func New(l *List) *Board { return Of(l, l.Attacks) }
 
 // OfReport returns the list of a report, and its situations with the attacks that have ended.
-func OfReport(r *words.Report) (*List, *Board) {
-	var rows []words.Attack
+func OfReport(r *Report) (*List, *Board) {
+	var rows []AttackRow
 	for _, c := range r.Cases {
 		if r.Since == 0 {
 			rows = append(rows, c.AttackRows...)
@@ -73,9 +72,9 @@ func OfReport(r *words.Report) (*List, *Board) {
 }
 
 // Of is like New, but has these rows in place of the list's attacks. They may have ended.
-func Of(l *List, rows []words.Attack) *Board {
+func Of(l *List, rows []AttackRow) *Board {
 	b := &Board{Rest: l.Without(func(Item) bool { return true })}
-	for _, group := range groupRows(words.FoldCards(rows), l.Self()) {
+	for _, group := range groupRows(FoldFloods(rows), l.Self()) {
 		b.Situations = append(b.Situations, newAttack(l, group))
 	}
 	for _, it := range l.Items {
@@ -128,26 +127,26 @@ func (b *Board) Business(sections ...Section) (list []*Situation) {
 
 // groupRows returns the rows of each attack. In one case, those are its victims or the states that
 // attack us. A third party's reports about different states stay apart.
-func groupRows(folded []words.Attack, self hotline.Party) (groups [][]*words.Attack) {
+func groupRows(folded []AttackRow, self hotline.Party) (groups [][]*AttackRow) {
 	type attack struct {
-		flood   *words.AttackCard
+		flood   *Flood
 		in      hotline.CaseID
 		subject hotline.ID
 		isOnUs  bool
 		part    hotline.Party
 	}
-	keyOf := func(a words.Attack) attack {
-		key := attack{flood: a.Card, in: a.ID, subject: a.Subject, isOnUs: a.First.Victim == self}
+	keyOf := func(a AttackRow) attack {
+		key := attack{flood: a.Flood, in: a.ID, subject: a.Subject, isOnUs: a.First.Victim == self}
 		if a.First.IsPart() {
 			key.part = cmp.Or(append(slices.Clip(a.First.Origins), "?")...)
 		}
 		return key
 	}
 	for _, same := range seq.Group(folded, keyOf) {
-		var group []*words.Attack
+		var group []*AttackRow
 		for _, a := range same {
 			for _, row := range RowsOf(&a) {
-				row.Card = a.Card
+				row.Flood = a.Flood
 				group = append(group, &row)
 			}
 		}
@@ -156,10 +155,10 @@ func groupRows(folded []words.Attack, self hotline.Party) (groups [][]*words.Att
 	return groups
 }
 
-func newAttack(l *List, rows []*words.Attack) *Situation {
+func newAttack(l *List, rows []*AttackRow) *Situation {
 	first := rows[0]
 	s := &Situation{list: l, Rows: rows, Status: first.Status, Precedence: first.Precedence,
-		IsFlood: first.Card != nil, Incomplete: first.Card != nil && first.Card.Incomplete}
+		IsFlood: first.Flood != nil, Incomplete: first.Flood != nil && first.Flood.Incomplete}
 	for _, a := range rows {
 		s.Cases = append(s.Cases, a.Cases...)
 		s.Precedence = min(s.Precedence, a.Precedence)
@@ -183,7 +182,7 @@ func newBusiness(l *List, it Item) *Situation {
 
 // files returns the case of each row, once.
 func (s *Situation) files() []*casefile.File {
-	return seq.Unique(seq.Map(s.Rows, func(a *words.Attack) *casefile.File { return a.File }))
+	return seq.Unique(seq.Map(s.Rows, func(a *AttackRow) *casefile.File { return a.File }))
 }
 
 // IsAttack reports whether the situation is an attack, and not other business.
@@ -191,12 +190,12 @@ func (s *Situation) IsAttack() bool { return s.Rows != nil }
 
 // GoesOn reports whether the situation is an attack that goes on with some state.
 func (s *Situation) GoesOn() bool {
-	return slices.ContainsFunc(s.Rows, func(a *words.Attack) bool { return a.First.GoesOn() })
+	return slices.ContainsFunc(s.Rows, func(a *AttackRow) bool { return a.First.GoesOn() })
 }
 
 // IsCalm reports whether we have done our part of an attack, and nobody has objected since.
 func (s *Situation) IsCalm() bool {
-	isActive := func(a *words.Attack) bool { return !a.Calm && a.First.GoesOn() }
+	isActive := func(a *AttackRow) bool { return !a.Calm && a.First.GoesOn() }
 	return s.GoesOn() && !s.IsFlood && !slices.ContainsFunc(s.Rows, isActive)
 }
 
@@ -293,7 +292,7 @@ func compareWithZeroLast[T hotline.Precedence | hotline.Time](x, y T) int {
 // UpTo returns an attack without anything whose label is stricter than a ceiling, or nil if not
 // even one of its rows remains.
 func (s *Situation) UpTo(ceiling hotline.TLP) *Situation {
-	rows := slices.DeleteFunc(slices.Clone(s.Rows), func(a *words.Attack) bool { return labelOf(a.TLP) < ceiling })
+	rows := slices.DeleteFunc(slices.Clone(s.Rows), func(a *AttackRow) bool { return labelOf(a.TLP) < ceiling })
 	if len(rows) == 0 {
 		return nil
 	}
@@ -305,8 +304,8 @@ func (s *Situation) UpTo(ceiling hotline.TLP) *Situation {
 }
 
 // With returns how an attack stands with the states of one of its rows.
-func (s *Situation) With(row *words.Attack) *Situation {
-	part := newAttack(s.list, []*words.Attack{row})
+func (s *Situation) With(row *AttackRow) *Situation {
+	part := newAttack(s.list, []*AttackRow{row})
 	part.items = slices.DeleteFunc(slices.Clone(s.items), func(it Item) bool { return part.fit(it) == 0 })
 	part.fill()
 	return part

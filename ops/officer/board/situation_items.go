@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/words"
 )
 
 // keepsItsEntry reports whether an item stands by itself even in a case of a situation.
@@ -54,7 +53,7 @@ func (b *Board) holderOf(it Item, onlyAttacks bool) (holder *Situation) {
 func (s *Situation) fit(it Item) int {
 	t := it.Task
 	isInCase := it.Case != nil && slices.Contains(s.Cases, *it.Case)
-	isWithPeer := func(a *words.Attack) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
+	isWithPeer := func(a *AttackRow) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
 	switch {
 	case it.Status != s.Status:
 		return 0
@@ -113,7 +112,7 @@ func (s *Situation) addWaits() {
 	}
 }
 
-func (s *Situation) showsWait(t *words.Task) bool {
+func (s *Situation) showsWait(t *Task) bool {
 	isInLine := func(l *Line) bool {
 		return l.State == t.Peer && slices.ContainsFunc(l.Deadlines, func(d Deadline) bool { return d.Duty == t.Class })
 	}

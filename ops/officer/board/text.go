@@ -75,7 +75,7 @@ type Part struct {
 // Todo is something that our party must do: take its turn in some rows, or a task.
 type Todo struct {
 	Note
-	Rows []*words.Attack
+	Rows []*AttackRow
 	Item *Item
 }
 
@@ -131,7 +131,7 @@ func (w *Writer) addHeading(t *Text) {
 		whole.Victims = append(whole.Victims, a.Victims...)
 	}
 	whole.First.Origins, whole.Victims = history.SortedParties(whole.First.Origins), history.SortedParties(whole.Victims)
-	text := w.AttackText(&whole, t.list.Self())
+	text := TextOfRow(w.Formatter, &whole, t.list.Self())
 	t.Title, t.Route = text.Title, text.Route
 	if t.IsFlood {
 		t.Title = TitleOfFlood(w.Formatter, whole.Body, len(t.Rows))
@@ -156,7 +156,7 @@ func (w *Writer) addTurns(t *Text) {
 	self := t.list.Self()
 	var awaited []hotline.Party
 	for _, a := range t.Rows {
-		text := w.AttackText(a, self)
+		text := TextOfRow(w.Formatter, a, self)
 		t.Remarks = append(t.Remarks, text.Reported, text.Trail, text.Advice)
 		if text.AskAgain != "" {
 			t.Stalled = append(t.Stalled, text.AskAgain)
@@ -171,7 +171,7 @@ func (w *Writer) addTurns(t *Text) {
 		case n >= 0 && (t.IsFlood || t.IsFolded):
 			t.Todo[n].Rows = append(t.Todo[n].Rows, a)
 		default:
-			t.Todo = append(t.Todo, Todo{Note: Note{Text: text.What, IsOurs: true}, Rows: []*words.Attack{a}})
+			t.Todo = append(t.Todo, Todo{Note: Note{Text: text.What, IsOurs: true}, Rows: []*AttackRow{a}})
 		}
 	}
 	t.Remarks = seq.Unique(seq.Without(t.Remarks, ""))
@@ -189,7 +189,7 @@ func (w *Writer) addTurns(t *Text) {
 }
 
 // StatesIn returns the other states of some rows, without those further along a trail.
-func (s *Situation) StatesIn(rows []*words.Attack) (states []hotline.Party) {
+func (s *Situation) StatesIn(rows []*AttackRow) (states []hotline.Party) {
 	for _, a := range rows {
 		states = append(append(states, a.Victims...), a.First.Other)
 	}
@@ -261,7 +261,7 @@ func (w *Writer) addOther(t *Text, x Saying) {
 
 func (w *Writer) wait(x Wait) Note {
 	t := x.Item.Task
-	n := Note{Due: t.Deadline, Text: w.TaskName(t)}
+	n := Note{Due: t.Deadline, Text: TaskName(w.Formatter, t)}
 	if t.Class != 0 {
 		duty := t.DutyView
 		duty.Seat = x.Seat
@@ -275,7 +275,7 @@ func (w *Writer) wait(x Wait) Note {
 
 func (w *Writer) task(s *Situation, it *Item) Todo {
 	t := it.Task
-	x := Todo{Item: it, Note: Note{Text: w.TaskName(t), Due: t.Deadline, IsOurs: true}}
+	x := Todo{Item: it, Note: Note{Text: TaskName(w.Formatter, t), Due: t.Deadline, IsOurs: true}}
 	if it.Kind == BusinessItem && t.Header.Kind == hotline.KindAdmission {
 		x.Text = w.Text("write.does-finding")
 	}

@@ -28,8 +28,8 @@ const maxAgendaReads = 16
 // Agenda sorts the items from StatusWithAllDuties by who must act next, and reads the drafts among
 // them. It reuses the statements in the previous agenda last, which may be nil. A task whose
 // statement cannot be read stays on the agenda.
-func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *words.Agenda) *words.Agenda {
-	a := &words.Agenda{More: words.DutiesFromStatus(status).More, Officer: s.Self.Name, MayTriage: s.MayTriage()}
+func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *board.Agenda) *board.Agenda {
+	a := &board.Agenda{More: words.DutiesFromStatus(status).More, Officer: s.Self.Name, MayTriage: s.MayTriage()}
 	s.ExpectKept(ctx)
 	rows, _ := words.WaitingRows(status)
 	for _, row := range rows {
@@ -48,14 +48,14 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 		case it.Cause == "lists-lost":
 			a.Tasks = append(a.Tasks, t)
 		case it.Cause == "case-lost" && it.Step == desk.StepWrite && s.MaySign(form.Of(hotline.KindAlert)):
-			t.Action, t.Form = words.FillForm, hotline.KindAlert
+			t.Action, t.Form = board.FillForm, hotline.KindAlert
 			t.Command = "hotline send alert " + t.Subject.Short() + " --to " + prose.OneLine(string(t.Peer))
 			a.Tasks = append(a.Tasks, t)
 		case board.IsNotice(&it):
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && it.Duty.Urgency().IsUrgent()
 		case kind != 0 && s.MaySign(form.Of(kind)):
-			t.Action, t.Form = words.FillForm, kind
+			t.Action, t.Form = board.FillForm, kind
 			a.Tasks = append(a.Tasks, t)
 		case it.Cause == desk.CauseDirector && s.isNamedBy(&it):
 			a.Alarms = append(a.Alarms, t)
@@ -63,7 +63,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 			a.Waits = append(a.Waits, t)
 		case it.Step == desk.StepTelephone && it.Rings:
 			if s.MayTake() {
-				t.Action = words.Telephone
+				t.Action = board.Telephone
 			}
 			a.Alarms = append(a.Alarms, t)
 		case it.Rings && s.maySignFormFor(class):
@@ -85,7 +85,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 	if status.Drafts > 0 {
 		s.addDrafts(ctx, a, drafts)
 	}
-	slices.SortStableFunc(a.Alarms, func(x, y words.Task) int { return words.CompareUrgency(&x, &y) })
+	slices.SortStableFunc(a.Alarms, func(x, y board.Task) int { return board.CompareUrgency(&x, &y) })
 	waiting := waitingByCase(status)
 	for _, in := range casesOfCorrections(a.Alarms, waiting, last) {
 		s.Conn.ExpectCase(ctx, in)
@@ -97,9 +97,9 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 		}
 	}
 	s.foldCorrections(ctx, a, waiting, last)
-	for _, list := range [][]words.Task{a.Alarms, a.Tasks, a.Waits} {
+	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
-			words.DescribeTask(&list[i], status.Clock)
+			board.DescribeTask(&list[i], status.Clock)
 			list[i].KeyNamers = s.KeyNamers(list[i].Header)
 		}
 	}
@@ -107,7 +107,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *word
 	if last != nil { // a desk that stays open outlives its connection
 		s.RepeatSuspensions(ctx)
 	}
-	slices.SortStableFunc(a.Tasks, func(x, y words.Task) int { return x.Rank - y.Rank })
+	slices.SortStableFunc(a.Tasks, func(x, y board.Task) int { return x.Rank - y.Rank })
 	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), board.NeedsColleague)
 	a.Stale = desk.StaleAnswer(ctx) != nil
 	return a
@@ -121,8 +121,8 @@ func waitingByCase(status *desk.StatusView) map[hotline.CaseID][]desk.DutyView {
 
 // casesOfCorrections guesses which cases foldCorrections will read, to save a first agenda a round
 // trip. A later one has most statements already.
-func casesOfCorrections(alarms []words.Task, waiting map[hotline.CaseID][]desk.DutyView,
-	last *words.Agenda) (list []hotline.CaseID) {
+func casesOfCorrections(alarms []board.Task, waiting map[hotline.CaseID][]desk.DutyView,
+	last *board.Agenda) (list []hotline.CaseID) {
 	for _, t := range alarms {
 		if n := len(waiting[*cmp.Or(t.Case, new(hotline.CaseID))]); last == nil && n > 1 && n <= maxAgendaReads &&
 			len(list) < maxAgendaCases && !slices.Contains(list, *t.Case) {
@@ -134,12 +134,12 @@ func casesOfCorrections(alarms []words.Task, waiting map[hotline.CaseID][]desk.D
 
 // foldCorrections makes one task of each correction, and finds what is new in a follow-up. The
 // parts of a correction whose case it cannot read now stay single.
-func (s *Reader) foldCorrections(ctx context.Context, a *words.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
-	last *words.Agenda) {
+func (s *Reader) foldCorrections(ctx context.Context, a *board.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
+	last *board.Agenda) {
 	a.Files = history.Files{}
 	reads := 0
 	for _, t := range slices.Concat(a.Alarms, a.Waits) {
-		if !words.NeedsCase(&t) || a.Files[*t.Case] != nil || t.Count > maxAgendaReads || // a flood
+		if !board.NeedsCase(&t) || a.Files[*t.Case] != nil || t.Count > maxAgendaReads || // a flood
 			t.Class == hotline.DutyAcknowledge && t.Count > uint64(len(waiting[*t.Case])) {
 			continue
 		}
@@ -157,8 +157,8 @@ func (s *Reader) foldCorrections(ctx context.Context, a *words.Agenda, waiting m
 		}
 		a.Files[f.ID] = f
 		for _, c := range f.Corrections() {
-			a.Alarms = words.FoldCorrection(a.Alarms, c, waiting[f.ID])
-			a.Waits = words.FoldAwaited(a.Waits, c)
+			a.Alarms = board.FoldCorrection(a.Alarms, c, waiting[f.ID])
+			a.Waits = board.FoldAwaited(a.Waits, c)
 		}
 		for i := range a.Alarms {
 			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge && a.Alarms[i].Correction == nil {
@@ -170,8 +170,8 @@ func (s *Reader) foldCorrections(ctx context.Context, a *words.Agenda, waiting m
 }
 
 // lacksSubject reports whether a file is older than a statement of its case that we wait on.
-func lacksSubject(f *casefile.File, waits []words.Task) bool {
-	return slices.ContainsFunc(waits, func(t words.Task) bool {
+func lacksSubject(f *casefile.File, waits []board.Task) bool {
+	return slices.ContainsFunc(waits, func(t board.Task) bool {
 		return t.Class != 0 && t.Case != nil && *t.Case == f.ID && f.Find(t.Subject) == nil
 	})
 }
@@ -187,16 +187,16 @@ func (s *Reader) maySignFormFor(d hotline.Duty) bool {
 	return f != nil && s.MaySign(f)
 }
 
-func (s *Reader) newTask(row *desk.DutyRow) words.Task {
+func (s *Reader) newTask(row *desk.DutyRow) board.Task {
 	d := &row.Duty
-	t := words.Task{DutyView: *d, Count: row.Count, Late: row.Overdue, OtherSeat: s.OwnSeatFirstRank(d) > 0}
+	t := board.Task{DutyView: *d, Count: row.Count, Late: row.Overdue, OtherSeat: s.OwnSeatFirstRank(d) > 0}
 	switch mine := d.Class == hotline.DutyAcknowledge && s.MayAcknowledge(d.Seat); {
 	case mine && row.Count > 1:
-		t.Action = words.AcknowledgeAll
+		t.Action = board.AcknowledgeAll
 	case mine:
-		t.Action = words.Acknowledge
+		t.Action = board.Acknowledge
 	case s.maySignFormFor(d.Class):
-		t.Action, t.Form = words.FillForm, form.For(d.Class).Kind
+		t.Action, t.Form = board.FillForm, form.For(d.Class).Kind
 	}
 	return t
 }
@@ -204,7 +204,7 @@ func (s *Reader) newTask(row *desk.DutyRow) words.Task {
 // addDrafts adds a task for each draft. A draft replaces the duty that it fulfils and takes over
 // its deadline, so that no one writes the statement twice. items holds the group's items by draft;
 // of a folded row it has only the first.
-func (s *Reader) addDrafts(ctx context.Context, a *words.Agenda, items map[hotline.ID]desk.Item) {
+func (s *Reader) addDrafts(ctx context.Context, a *board.Agenda, items map[hotline.ID]desk.Item) {
 	list, bad, err := s.StoredDrafts(ctx)
 	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
 		a.Unread = append(a.Unread, err)
@@ -225,7 +225,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *words.Agenda, items map[hotli
 			continue
 		}
 		h := &d.Statement.Header
-		t := words.Task{Count: 1, Header: h, Body: d.Body,
+		t := board.Task{Count: 1, Header: h, Body: d.Body,
 			Signer: s.Author(codebook.Open(codebook.English), s.Party(), d.Next()),
 			DutyView: desk.DutyView{Subject: d.Statement.ID, Case: h.Case, Precedence: h.Precedence,
 				Status: h.Status, Opened: d.Since}}
@@ -253,7 +253,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *words.Agenda, items map[hotli
 		to := &a.Waits
 		switch {
 		case d.Next() == s.Self.Key.ID() && t.BlockedBy == "":
-			t.Action, to = words.Release, &a.Alarms
+			t.Action, to = board.Release, &a.Alarms
 		case s.isNamedBy(&it) && it.Rings:
 			t.Stalled, to = true, &a.Alarms
 		case s.isNamedBy(&it):
@@ -261,22 +261,22 @@ func (s *Reader) addDrafts(ctx context.Context, a *words.Agenda, items map[hotli
 		}
 		*to = append(*to, t)
 	}
-	for _, tasks := range []*[]words.Task{&a.Alarms, &a.Tasks, &a.Waits} {
-		*tasks = slices.DeleteFunc(*tasks, func(t words.Task) bool { return replaced[t.DutyView] })
+	for _, tasks := range []*[]board.Task{&a.Alarms, &a.Tasks, &a.Waits} {
+		*tasks = slices.DeleteFunc(*tasks, func(t board.Task) bool { return replaced[t.DutyView] })
 		*tasks = foldDraftedFloods(foldDraftedCorrections(*tasks, list))
 	}
 }
 
 // foldDraftedCorrections leaves one task for each correction, since its drafts are released
 // together. It is as urgent as the most urgent of them.
-func foldDraftedCorrections(tasks []words.Task, drafts []history.Draft) []words.Task {
+func foldDraftedCorrections(tasks []board.Task, drafts []history.Draft) []board.Task {
 	for i := range drafts {
 		whole := compose.WholeAct(&drafts[i], drafts).Statement
-		head := slices.IndexFunc(tasks, func(t words.Task) bool { return t.Subject == whole.ID })
-		part := slices.IndexFunc(tasks, func(t words.Task) bool { return t.Subject == drafts[i].Statement.ID })
+		head := slices.IndexFunc(tasks, func(t board.Task) bool { return t.Subject == whole.ID })
+		part := slices.IndexFunc(tasks, func(t board.Task) bool { return t.Subject == drafts[i].Statement.ID })
 		if head >= 0 && part >= 0 && head != part {
 			if tasks[head].Parts == nil {
-				tasks[head].Parts = []words.Task{tasks[head]}
+				tasks[head].Parts = []board.Task{tasks[head]}
 			}
 			tasks[head].Precedence = min(tasks[head].Precedence, tasks[part].Precedence)
 			tasks[head].Parts = append(tasks[head].Parts, tasks[part])
@@ -288,12 +288,12 @@ func foldDraftedCorrections(tasks []words.Task, drafts []history.Draft) []words.
 
 // foldDraftedFloods leaves one task for the requests and lists that were drafted together. That is
 // the task of the first request, if one is left.
-func foldDraftedFloods(tasks []words.Task) (folded []words.Task) {
-	isOfFlood := func(t *words.Task) bool {
+func foldDraftedFloods(tasks []board.Task) (folded []board.Task) {
+	isOfFlood := func(t *board.Task) bool {
 		return t.Signer != "" && t.Parts == nil && history.IsOfFlood(t.Header, t.Body)
 	}
 	for _, t := range tasks {
-		n := slices.IndexFunc(folded, func(x words.Task) bool {
+		n := slices.IndexFunc(folded, func(x board.Task) bool {
 			return isOfFlood(&t) && isOfFlood(&x) && x.Header.Issued == t.Header.Issued && slices.Equal(x.Header.Authors, t.Header.Authors)
 		})
 		if n < 0 {
@@ -339,7 +339,7 @@ func (s *Reader) isOutdated(ctx context.Context, d *history.Draft, all []history
 
 // wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty. several
 // says that the case has several duties to alert.
-func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, duty *words.Task, several bool) bool {
+func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, duty *board.Task, several bool) bool {
 	if duty.Count != 1 || duty.Class.FulfilledBy() != h.Kind || h.Re == nil {
 		return false
 	}
@@ -359,8 +359,8 @@ func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, du
 }
 
 // fetchTaskStatements fetches the statement that each task is about, starting with the alarms.
-func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *words.Agenda) {
-	known := map[hotline.ID]words.Task{}
+func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *board.Agenda) {
+	known := map[hotline.ID]board.Task{}
 	if cached != nil {
 		for _, t := range slices.Concat(cached.Alarms, cached.Tasks, cached.Waits) {
 			for _, part := range append(slices.Clip(t.Parts), t) {
@@ -378,7 +378,7 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *words.
 	}
 	s.Expect(ctx, unknown)
 	reads := 0
-	for _, list := range [][]words.Task{agenda.Alarms, agenda.Tasks, agenda.Waits} {
+	for _, list := range [][]board.Task{agenda.Alarms, agenda.Tasks, agenda.Waits} {
 		for i := range list {
 			t := &list[i]
 			if t.Header != nil || t.Subject.IsZero() {

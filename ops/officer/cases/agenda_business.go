@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
@@ -25,7 +26,7 @@ const (
 // newest first, and returns a task for each that is still open.
 var businessKinds = []struct {
 	kind hotline.Kind
-	rows func(*businessReader, context.Context, []history.Entry) ([]words.Task, error)
+	rows func(*businessReader, context.Context, []history.Entry) ([]board.Task, error)
 }{
 	{hotline.KindSuspension, (*businessReader).suspensions},
 	{hotline.KindAdmission, (*businessReader).admissions},
@@ -44,7 +45,7 @@ type businessReader struct {
 // statements of each party it did not read. The parties take turns, so that a list that is cut
 // shows something of each. An officer who takes no part in the watch gets none.
 func (s *Reader) Business(ctx context.Context,
-	status *desk.StatusView) (tasks []words.Task, older map[hotline.Party]int, err error) {
+	status *desk.StatusView) (tasks []board.Task, older map[hotline.Party]int, err error) {
 	if !s.MayTake() {
 		return nil, nil, nil
 	}
@@ -68,23 +69,23 @@ func (s *Reader) Business(ctx context.Context,
 		}
 		tasks = append(tasks, rows...)
 	}
-	return seq.InTurns(tasks, func(t words.Task) hotline.Party { return t.Peer }), older, nil
+	return seq.InTurns(tasks, func(t board.Task) hotline.Party { return t.Peer }), older, nil
 }
 
 // newBusiness returns the task of a statement about which we need to do nothing.
-func newBusiness(e *history.Entry, until hotline.Time) words.Task {
+func newBusiness(e *history.Entry, until hotline.Time) board.Task {
 	row := &words.BusinessRow{Header: new(e.Statement.Header), Body: e.Body, Until: until}
-	return words.Task{Count: 1, Header: row.Header, Body: e.Body, Quoted: e.Label(),
+	return board.Task{Count: 1, Header: row.Header, Body: e.Body, Quoted: e.Label(),
 		Item: desk.Item{Step: desk.StepWait}, Business: row,
 		DutyView: desk.DutyView{Subject: e.ID, Case: e.Case, Peer: e.From, Precedence: e.Precedence,
 			Status: e.Status, Opened: e.Time}}
 }
 
 // makeOurTurn gives a task a form, or leaves it to the colleagues who can sign that.
-func (s *businessReader) makeOurTurn(t *words.Task, k hotline.Kind) {
+func (s *businessReader) makeOurTurn(t *board.Task, k hotline.Kind) {
 	t.Business.Owed = k
 	if s.MaySign(form.Of(k)) {
-		t.Action, t.Form = words.FillForm, k
+		t.Action, t.Form = board.FillForm, k
 		t.Item.Step = "" // the form is the step
 	} else {
 		t.Item.Step = desk.StepWrite
@@ -100,7 +101,7 @@ func (s *businessReader) markRetracted(ctx context.Context, entries []history.En
 	return s.MarkRetracted(ctx, items...)
 }
 
-func (s *businessReader) notices(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
+func (s *businessReader) notices(ctx context.Context, entries []history.Entry) (rows []board.Task, _ error) {
 	entries = slices.DeleteFunc(entries, func(e history.Entry) bool {
 		notice, ok := e.Body.(*hotline.AdvanceNotice)
 		return !ok || notice.Until <= s.Time()
@@ -116,7 +117,7 @@ func (s *businessReader) notices(ctx context.Context, entries []history.Entry) (
 
 // suspensions returns a row for each suspension that is its author's last word towards some party.
 // A statement in a case speaks only for that case.
-func (s *businessReader) suspensions(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
+func (s *businessReader) suspensions(ctx context.Context, entries []history.Entry) (rows []board.Task, _ error) {
 	type scope struct {
 		by, towards hotline.Party
 		in          hotline.CaseID
@@ -153,7 +154,7 @@ func (s *businessReader) suspensions(ctx context.Context, entries []history.Entr
 
 // admissions returns a row for each admission of our party as an adviser that no finding of ours
 // has followed.
-func (s *businessReader) admissions(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
+func (s *businessReader) admissions(ctx context.Context, entries []history.Entry) (rows []board.Task, _ error) {
 	for _, e := range entries {
 		until := e.Time + listedAfterAdmission
 		if b, ok := e.Body.(*hotline.Admission); !ok || b.Adviser != s.Party() || until <= s.Time() {
@@ -181,7 +182,7 @@ func awaitsFinding(c *history.Case, e *history.Entry, now hotline.Time) bool {
 }
 
 // consultations returns a row for each call to which a reply is owed, or whose meeting lies ahead.
-func (s *businessReader) consultations(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
+func (s *businessReader) consultations(ctx context.Context, entries []history.Entry) (rows []board.Task, _ error) {
 	replied, err := s.recentlyReplied(ctx, entries)
 	if err != nil {
 		return nil, err
@@ -224,7 +225,7 @@ func (s *businessReader) hasDuty(class hotline.Duty, e *history.Entry) bool {
 
 // requestsForHelp returns a row for each request to which an answer is owed, or was given lately.
 // The next shift must know who has promised help.
-func (s *businessReader) requestsForHelp(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
+func (s *businessReader) requestsForHelp(ctx context.Context, entries []history.Entry) (rows []board.Task, _ error) {
 	for _, e := range entries {
 		hasDuty := s.hasDuty(hotline.DutyAssist, &e)
 		if !hasDuty && e.Time+listedAfterReply <= s.Time() {
@@ -265,7 +266,7 @@ func (s *businessReader) recentlyReplied(ctx context.Context, calls []history.En
 
 // addAnswers adds each party's answer to the task of a request, and reports whether no further one
 // is awaited.
-func (s *businessReader) addAnswers(t *words.Task, c *history.Case) (isConcluded bool) {
+func (s *businessReader) addAnswers(t *board.Task, c *history.Case) (isConcluded bool) {
 	isConcluded = true
 	for _, q := range c.File.RequestsOf(t.Subject, s.Party()) {
 		a := words.AnswerTo(c.File, q)
@@ -279,7 +280,7 @@ func (s *businessReader) addAnswers(t *words.Task, c *history.Case) (isConcluded
 
 // endOfConsultations returns when a call leaves the list once no reply is owed. If a state has
 // proposed another time, nobody has met at the first one.
-func endOfConsultations(t *words.Task, proposed hotline.Time) hotline.Time {
+func endOfConsultations(t *board.Task, proposed hotline.Time) hotline.Time {
 	latest := lastAnswered(t) + listedAfterReply
 	if proposed != 0 && slices.ContainsFunc(t.Business.Answers, words.BusinessAnswer.ProposesAnotherTime) {
 		proposed += listedAfterAnswer
@@ -288,7 +289,7 @@ func endOfConsultations(t *words.Task, proposed hotline.Time) hotline.Time {
 }
 
 // lastAnswered returns the time of the newest answer to a request, or else its own.
-func lastAnswered(t *words.Task) hotline.Time {
+func lastAnswered(t *board.Task) hotline.Time {
 	last := t.Opened
 	for _, a := range t.Business.Answers {
 		last = max(last, a.Time)

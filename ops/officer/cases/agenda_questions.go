@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -17,7 +18,7 @@ import (
 
 // questions returns a row for each question that is open, or has closed within the last week. It is
 // our turn while we can give our party's first position.
-func (s *businessReader) questions(ctx context.Context, entries []history.Entry) (rows []words.Task, _ error) {
+func (s *businessReader) questions(ctx context.Context, entries []history.Entry) (rows []board.Task, _ error) {
 	entries = slices.DeleteFunc(entries, func(e history.Entry) bool {
 		if q, ok := e.Body.(*hotline.Question); ok {
 			return q.Closes+listedAfterVote <= s.Time()
@@ -50,7 +51,7 @@ func (s *businessReader) questions(ctx context.Context, entries []history.Entry)
 
 // OpenQuestions returns a task for each question on which this officer can still give our party's
 // first position.
-func (s *Reader) OpenQuestions(ctx context.Context) ([]words.Task, error) {
+func (s *Reader) OpenQuestions(ctx context.Context) ([]board.Task, error) {
 	if !s.MaySign(form.Of(hotline.KindPosition)) {
 		return nil, nil
 	}
@@ -61,7 +62,7 @@ func (s *Reader) OpenQuestions(ctx context.Context) ([]words.Task, error) {
 		return nil, err
 	}
 	list, err := (&businessReader{Reader: s}).questions(ctx, entries)
-	return slices.DeleteFunc(list, func(t words.Task) bool { return t.Action == 0 }), err
+	return slices.DeleteFunc(list, func(t board.Task) bool { return t.Action == 0 }), err
 }
 
 // Questions returns the newest questions in the log, at most limit, each with the count of its

@@ -7,15 +7,15 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
-	"example.org/hotline/ops/officer/words"
 )
 
 // attackRows returns one row for each attack in some cases, the gravest first and the ended ones
 // last. owed holds the open duties by case, and owedIsCut says that it lacks some.
-func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.CaseID][]desk.DutyView, owedIsCut bool) (rows []words.Attack) {
+func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.CaseID][]desk.DutyView, owedIsCut bool) (rows []board.AttackRow) {
 	var files []*casefile.File
 	for _, c := range read {
 		files = append(files, c.File)
@@ -30,12 +30,12 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 			rows = append(rows, row)
 		}
 	}
-	rows = joinRows(rows, func(x *words.Attack) []*words.Attack { return rowsOfOrigin(rows, x, v.Self) })
+	rows = joinRows(rows, func(x *board.AttackRow) []*board.AttackRow { return rowsOfOrigin(rows, x, v.Self) })
 	// The state that has lost a case cannot be told of its end.
-	rows = joinRows(rows, func(x *words.Attack) []*words.Attack { return rowsAskedAnew(rows, x, v.Self) })
-	for _, standFor := range []func(*words.Attack) []*words.Attack{
-		func(x *words.Attack) []*words.Attack { return rowsAskedInstead(rows, x, v.Self) },
-		func(x *words.Attack) []*words.Attack { return rowsThatTakeUp(rows, x) },
+	rows = joinRows(rows, func(x *board.AttackRow) []*board.AttackRow { return rowsAskedAnew(rows, x, v.Self) })
+	for _, standFor := range []func(*board.AttackRow) []*board.AttackRow{
+		func(x *board.AttackRow) []*board.AttackRow { return rowsAskedInstead(rows, x, v.Self) },
+		func(x *board.AttackRow) []*board.AttackRow { return rowsThatTakeUp(rows, x) },
 	} {
 		for n := range rows {
 			askToTellOfEnd(&rows[n], standFor(&rows[n]))
@@ -47,7 +47,7 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 			a.Movers, a.Move.Do = []hotline.Party{v.Self}, string(casefile.MoveTell)
 		}
 	}
-	slices.SortFunc(rows, func(a, b words.Attack) int {
+	slices.SortFunc(rows, func(a, b board.AttackRow) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), rankOfRow(&a)-rankOfRow(&b), cmp.Compare(a.Precedence, b.Precedence),
 			cmp.Compare(b.First.Gravity(), a.First.Gravity()), cmp.Compare(b.Changed, a.Changed),
 			cmp.Compare(a.ID.Key(), b.ID.Key()), cmp.Compare(a.First.Victim, b.First.Victim))
@@ -55,7 +55,7 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 	return rows
 }
 
-func rankOfRow(a *words.Attack) int {
+func rankOfRow(a *board.AttackRow) int {
 	switch {
 	case !a.First.GoesOn():
 		return 2
@@ -97,8 +97,8 @@ func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
 
 // newAttackRow returns the row of some attacks of one case that stand alike. It has only the
 // duties and steps that concern their parties.
-func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, alike []casefile.Attack) words.Attack {
-	row := words.Attack{First: alike[0], Cases: []hotline.CaseID{c.ID}, Listings: c}
+func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, alike []casefile.Attack) board.AttackRow {
+	row := board.AttackRow{First: alike[0], Cases: []hotline.CaseID{c.ID}, Listings: c}
 	concerns := map[hotline.Party]bool{"": true}
 	for _, a := range alike {
 		row.Victims = append(row.Victims, a.Victim)
@@ -133,7 +133,7 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 
 // addAnswers gives a row what its states have last said, and the answers of states that have no
 // row in the case, such as those that we have asked for help. attacks are those of its case.
-func addAnswers(row *words.Attack, said []history.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
+func addAnswers(row *board.AttackRow, said []history.LastAnswer, attacks []casefile.Attack, self hotline.Party) {
 	isInRow := func(p hotline.Party) bool { return p == row.First.Other || slices.Contains(row.Victims, p) }
 	hasRow := func(p hotline.Party) bool {
 		return slices.ContainsFunc(attacks, func(a casefile.Attack) bool { return a.Peer(self) == p })
@@ -161,10 +161,10 @@ func addAnswers(row *words.Attack, said []history.LastAnswer, attacks []casefile
 // whose command is shown with the duty to reply.
 func commandsOfTurn(a *casefile.Attack, self hotline.Party) (commands []string) {
 	if a.Step != nil && a.Step.Do != casefile.Reply {
-		commands = append(commands, words.Command(a.Step))
+		commands = append(commands, board.Command(a.Step))
 	}
 	if a.Other == self && a.Move != casefile.MoveTell && !a.OwesReply() {
-		commands = append(commands, words.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
+		commands = append(commands, board.PhraseCommand(a.Victim, a.Began, casefile.PhraseStopped))
 	}
 	return commands
 }
@@ -192,7 +192,7 @@ func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 }
 
 // joinRows removes each row for which others stand, and gives those its duties, steps and label.
-func joinRows(rows []words.Attack, standFor func(*words.Attack) []*words.Attack) (kept []words.Attack) {
+func joinRows(rows []board.AttackRow, standFor func(*board.AttackRow) []*board.AttackRow) (kept []board.AttackRow) {
 	joined := make([]bool, len(rows))
 	for n := range rows {
 		x := &rows[n]
@@ -225,7 +225,7 @@ func joinRows(rows []words.Attack, standFor func(*words.Attack) []*words.Attack)
 
 // takenBackByReporter returns the sources of our request that a third state has since taken out of
 // its report. The request is in a case of its own, so nothing else would show that there.
-func takenBackByReporter(report, request *words.Attack) (values []string) {
+func takenBackByReporter(report, request *board.AttackRow) (values []string) {
 	for _, c := range report.File.Corrections() {
 		if wrong, _ := c.Wrong(); c.Main.From == report.First.Other {
 			values = append(values, seq.Without(wrong, report.First.Sources()...)...)
@@ -235,7 +235,7 @@ func takenBackByReporter(report, request *words.Attack) (values []string) {
 	return slices.DeleteFunc(values, func(value string) bool { return !slices.Contains(listed, value) })
 }
 
-func hasStep(a *words.Attack, do casefile.Action) bool {
+func hasStep(a *board.AttackRow, do casefile.Action) bool {
 	return slices.ContainsFunc(a.Steps, func(s casefile.Step) bool { return s.Do == do })
 }
 
@@ -243,7 +243,7 @@ func hasStep(a *words.Attack, do casefile.Action) bool {
 // original request, which x then joins, if that attack goes on or its victim has reported the end.
 // There is one exception: x keeps its own row if the original attack has ended, x still goes on,
 // and we have nothing to pass on.
-func rowsOfOrigin(rows []words.Attack, x *words.Attack, self hotline.Party) []*words.Attack {
+func rowsOfOrigin(rows []board.AttackRow, x *board.AttackRow, self hotline.Party) []*board.AttackRow {
 	if !x.First.PassedOn || x.First.Victim != self {
 		return nil
 	}
@@ -251,7 +251,7 @@ func rowsOfOrigin(rows []words.Attack, x *words.Attack, self hotline.Party) []*w
 		a, asked := &rows[n].First, rows[n].File.Find(x.File.Origin(self))
 		isOver := a.Traffic == casefile.Ended && (a.Step != nil || !x.First.GoesOn())
 		if asked != nil && a.Victim == asked.From && a.Other == self && (a.GoesOn() || isOver) {
-			return []*words.Attack{&rows[n]}
+			return []*board.AttackRow{&rows[n]}
 		}
 	}
 	return nil
@@ -259,7 +259,7 @@ func rowsOfOrigin(rows []words.Attack, x *words.Attack, self hotline.Party) []*w
 
 // rowsAskedInstead returns the row of our newest request for all the sources that a state
 // has disowned in x. What we have told that state since keeps x a row of its own.
-func rowsAskedInstead(rows []words.Attack, x *words.Attack, self hotline.Party) (newest []*words.Attack) {
+func rowsAskedInstead(rows []board.AttackRow, x *board.AttackRow, self hotline.Party) (newest []*board.AttackRow) {
 	old, sources := &x.First, x.First.Sources()
 	if old.Victim != self || old.Stop == nil || old.PassedOn || len(sources) == 0 ||
 		old.GoesOn() && old.Answer != casefile.NotOurs {
@@ -278,7 +278,7 @@ func rowsAskedInstead(rows []words.Attack, x *words.Attack, self hotline.Party) 
 		case !a.GoesOn() && a.Traffic != casefile.Ended:
 		case old.LifeAtRisk != nil && a.LifeAtRisk == nil:
 		case len(seq.Without(sources, a.Sources()...)) == 0:
-			newest, since = []*words.Attack{&rows[n]}, a.Stop.Statement
+			newest, since = []*board.AttackRow{&rows[n]}, a.Stop.Statement
 		}
 	}
 	return newest
@@ -286,8 +286,8 @@ func rowsAskedInstead(rows []words.Attack, x *words.Attack, self hotline.Party) 
 
 // askToTellOfEnd adds a step to the last of our requests that stand for an earlier row, once we
 // have seen them all end. Until we tell the state of that row, the attack stays on its lists.
-func askToTellOfEnd(earlier *words.Attack, requests []*words.Attack) {
-	var last *words.Attack
+func askToTellOfEnd(earlier *board.AttackRow, requests []*board.AttackRow) {
+	var last *board.AttackRow
 	for _, x := range requests {
 		if x.First.GoesOn() {
 			return
@@ -302,7 +302,7 @@ func askToTellOfEnd(earlier *words.Attack, requests []*words.Attack) {
 	last.Untold = append(last.Untold, earlier.ID)
 	step := casefile.Step{Do: casefile.Confirm, Party: earlier.First.Other, Form: hotline.KindInformation,
 		About: cmp.Or(earlier.First.Report, earlier.First.About), Since: last.First.Last.Time}
-	last.Commands = append(last.Commands, words.Command(&step))
+	last.Commands = append(last.Commands, board.Command(&step))
 	// If the earlier row has such a step already, joinRows will copy it.
 	if !hasStep(earlier, casefile.Confirm) && !hasStep(earlier, casefile.ConfirmEnd) {
 		last.Steps = append(last.Steps, step)
@@ -311,7 +311,7 @@ func askToTellOfEnd(earlier *words.Attack, requests []*words.Attack) {
 }
 
 // rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.
-func rowsThatTakeUp(rows []words.Attack, x *words.Attack) []*words.Attack {
+func rowsThatTakeUp(rows []board.AttackRow, x *board.AttackRow) []*board.AttackRow {
 	if x.First.Report == nil || !x.First.GoesOn() && x.First.Traffic != casefile.Ended {
 		return nil
 	}
@@ -320,17 +320,17 @@ func rowsThatTakeUp(rows []words.Attack, x *words.Attack) []*words.Attack {
 
 // rowsAskedAnew returns the rows of our later requests that stand for x, which the other state has
 // lost.
-func rowsAskedAnew(rows []words.Attack, x *words.Attack, self hotline.Party) []*words.Attack {
+func rowsAskedAnew(rows []board.AttackRow, x *board.AttackRow, self hotline.Party) []*board.AttackRow {
 	if !x.First.MustAskAnew(self) {
 		return nil
 	}
-	isElsewhere := func(a *words.Attack) bool { return a.First.Other != x.First.Other || a.First.Absence.IsAbsent() }
+	isElsewhere := func(a *board.AttackRow) bool { return a.First.Other != x.First.Other || a.First.Absence.IsAbsent() }
 	return slices.DeleteFunc(requestsForAllSources(rows, x), isElsewhere)
 }
 
 // requestsForAllSources returns the rows of our requests that share a source with x, if together
 // they take it up.
-func requestsForAllSources(rows []words.Attack, x *words.Attack) (list []*words.Attack) {
+func requestsForAllSources(rows []board.AttackRow, x *board.AttackRow) (list []*board.AttackRow) {
 	var own []casefile.Attack
 	sources := x.First.Sources()
 	for n := range rows {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
@@ -35,7 +36,7 @@ var beginningKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAler
 // must pass on, and the number of live cases that it did not read. status comes from
 // StatusWithAllDuties. An index that has read the log keeps the cases from one call to the next; an
 // empty one is not filled.
-func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusView) (list []words.Attack, unread int, err error) {
+func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusView) (list []board.AttackRow, unread int, err error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	if index.statementCount() > 0 {
@@ -52,13 +53,13 @@ func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusV
 		return nil, len(live) + unread, err
 	}
 	unread = s.stillUnread(unread, live, read)
-	return slices.DeleteFunc(rows, func(a words.Attack) bool { return !a.First.GoesOn() && a.Movers == nil }), unread, nil
+	return slices.DeleteFunc(rows, func(a board.AttackRow) bool { return !a.First.GoesOn() && a.Movers == nil }), unread, nil
 }
 
 // readRows reads some cases with their relatives, and returns the rows of all their attacks, ended
 // ones too. crowded says that ids lacks some of the live cases.
 func (s *Reader) readRows(ctx context.Context, index *Index, status *desk.StatusView, ids []hotline.CaseID,
-	crowded bool) (read []*history.Case, rows []words.Attack, err error) {
+	crowded bool) (read []*history.Case, rows []board.AttackRow, err error) {
 	read, err = s.readUnlessKept(ctx, index, ids)
 	if err != nil {
 		return nil, nil, err
@@ -100,7 +101,7 @@ func (s *Reader) stillUnread(unlisted int, listed []hotline.CaseID, read []*hist
 }
 
 // rowsOf returns the rows of all attacks in some cases, ended ones too.
-func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []words.Attack {
+func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []board.AttackRow {
 	rows := attackRows(read, s.Viewpoint(), dutiesByCase(status.Duties), status.MoreDuties > 0)
 	for n := range rows {
 		rows[n].Uncarried = courier.Uncarried(&s.Profile, &rows[n].CaseSummary)

@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/words"
 )
 
 // maxListedForCards limits the statements that are listed to find the cases of cards.
@@ -93,8 +93,8 @@ func (s *Reader) opensWithRequest(it *desk.InboxItem) bool {
 
 // addCards ties together the rows of our requests that we made at the same time in several cases,
 // or in several rounds of a flood. began comes from joinRounds, and incomplete from restOfCards.
-func addCards(rows []words.Attack, self hotline.Party, began map[hotline.CaseID]hotline.Time, incomplete map[hotline.Time]bool) {
-	members := map[casefile.Batch][]*words.Attack{}
+func addCards(rows []board.AttackRow, self hotline.Party, began map[hotline.CaseID]hotline.Time, incomplete map[hotline.Time]bool) {
+	members := map[casefile.Batch][]*board.AttackRow{}
 	for n := range rows {
 		a := &rows[n]
 		if b := a.File.Batch(self); b != (casefile.Batch{}) && a.First.Victim == self {
@@ -105,20 +105,20 @@ func addCards(rows []words.Attack, self hotline.Party, began map[hotline.CaseID]
 		}
 	}
 	for _, list := range members {
-		if !slices.ContainsFunc(list, func(a *words.Attack) bool { return a.ID != list[0].ID }) {
+		if !slices.ContainsFunc(list, func(a *board.AttackRow) bool { return a.ID != list[0].ID }) {
 			continue
 		}
-		card := new(words.AttackCard)
+		card := new(board.Flood)
 		for _, a := range list {
 			card.Incomplete = card.Incomplete || incomplete[a.File.Batch(self).Issued]
 			card.Rows = append(card.Rows, *a)
-			a.Card = card
+			a.Flood = card
 		}
 	}
 }
 
 // addFlood gives the row of a case its card, if we have asked other states about its attack.
-func (s *Reader) addFlood(ctx context.Context, index *Index, c *words.Case, past *history.Case, status *desk.StatusView) error {
+func (s *Reader) addFlood(ctx context.Context, index *Index, c *board.Case, past *history.Case, status *desk.StatusView) error {
 	batch := past.File.Batch(s.Party())
 	_, isRound := topicOf(past)
 	if batch == (casefile.Batch{}) || c.AttackRows == nil || !index.mayHaveOthers(c.ID, batch.Issued, isRound) {
@@ -137,9 +137,9 @@ func (s *Reader) addFlood(ctx context.Context, index *Index, c *words.Case, past
 	addCards(rows, s.Party(), began, incomplete)
 	for n := range c.AttackRows {
 		own := &c.AttackRows[n]
-		isOwn := func(a words.Attack) bool { return a.ID == own.ID && a.First.Victim == own.First.Victim }
+		isOwn := func(a board.AttackRow) bool { return a.ID == own.ID && a.First.Victim == own.First.Victim }
 		if k := slices.IndexFunc(rows, isOwn); k >= 0 {
-			own.Card = rows[k].Card
+			own.Flood = rows[k].Flood
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/input/ipaddr"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
@@ -33,7 +34,7 @@ type Elsewhere struct {
 
 // OtherAttack is an attack with the values that were looked for and that it lists.
 type OtherAttack struct {
-	*words.Attack
+	*board.AttackRow
 	Values []string
 	// TLP also covers Values. A follow-up may have added one under a stricter label than the row
 	// has.
@@ -42,7 +43,7 @@ type OtherAttack struct {
 
 // AttacksListing returns those of the open attacks that list some of the values, each case once.
 // Where a network holds an address or a smaller network, the two share the smaller.
-func AttacksListing(open []words.Attack, values []string) []OtherAttack {
+func AttacksListing(open []board.AttackRow, values []string) []OtherAttack {
 	return listing(open, values, true)
 }
 
@@ -53,7 +54,7 @@ type EndedAttacks struct{ recent Recent }
 // AttacksListing returns those of the ended attacks that list some of the values. open holds the
 // open attacks. It gives up soon, since a slow node must not hold up a warning. The result is then
 // incomplete.
-func (e *EndedAttacks) AttacksListing(ctx context.Context, log *query.Log, all Lister, open []words.Attack,
+func (e *EndedAttacks) AttacksListing(ctx context.Context, log *query.Log, all Lister, open []board.AttackRow,
 	status *desk.StatusView, values []string) Elsewhere {
 	if len(values) == 0 {
 		return Elsewhere{}
@@ -64,7 +65,7 @@ func (e *EndedAttacks) AttacksListing(ctx context.Context, log *query.Log, all L
 	return Elsewhere{listing(ended, values, false), !complete}
 }
 
-func listing(attacks []words.Attack, values []string, goesOn bool) (list []OtherAttack) {
+func listing(attacks []board.AttackRow, values []string, goesOn bool) (list []OtherAttack) {
 	wanted, compared := blocksOf(values...), map[hotline.CaseID]bool{}
 	for n := range attacks {
 		a := &attacks[n]
@@ -72,7 +73,7 @@ func listing(attacks []words.Attack, values []string, goesOn bool) (list []Other
 			continue
 		}
 		compared[a.ID] = true
-		x := OtherAttack{Attack: a, TLP: a.TLP}
+		x := OtherAttack{AttackRow: a, TLP: a.TLP}
 		for _, l := range a.Listings.Addresses() {
 			if shared := sharedBy(wanted, l); shared != nil {
 				x.Values, x.TLP = append(x.Values, shared...), hotline.StrictestTLP(x.TLP, l.TLP)
@@ -88,7 +89,7 @@ func listing(attacks []words.Attack, values []string, goesOn bool) (list []Other
 
 // Lists reports whether the attack lists one of some values.
 func (a OtherAttack) Lists(values []string) bool {
-	return listing([]words.Attack{*a.Attack}, values, a.First.GoesOn()) != nil
+	return listing([]board.AttackRow{*a.AttackRow}, values, a.First.GoesOn()) != nil
 }
 
 // sharedBy returns what some blocks have in common with a listing that stands.
@@ -107,15 +108,15 @@ func sharedBy(blocks []block, l indicators.Listing) (shared []string) {
 
 // ElsewhereOf compares the listings of a case with [OtherAttacks]. unread counts the attacks that
 // open lacks.
-func ElsewhereOf(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []words.Attack, unread int) Elsewhere {
+func ElsewhereOf(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []board.AttackRow, unread int) Elsewhere {
 	return Elsewhere{AttacksListing(OtherAttacks(in, status, open), seq.Map(list, blamedBy)), unread > 0}
 }
 
 // OtherAttacks returns the open attacks that bear on the blocks of a case: the others of its
 // status, and all real ones. An exercise may use a real address, and its retraction must not
 // unblock that.
-func OtherAttacks(in hotline.CaseID, status hotline.Status, open []words.Attack) []words.Attack {
-	return slices.DeleteFunc(slices.Clone(open), func(a words.Attack) bool {
+func OtherAttacks(in hotline.CaseID, status hotline.Status, open []board.AttackRow) []board.AttackRow {
+	return slices.DeleteFunc(slices.Clone(open), func(a board.AttackRow) bool {
 		return a.ID == in || a.Status != status && a.Status != hotline.Actual
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
 )
@@ -39,7 +40,7 @@ func moveOf(attacks []casefile.Attack, owed []desk.DutyView, self hotline.Party)
 // showOwedReply makes it our move if we owe the reply to a corrected request, although our answer
 // to the old one has given the victim the turn. The row must not tell us to wait while our deadline
 // runs. The victim's desk still shows the victim's turn.
-func showOwedReply(row *words.Attack, self hotline.Party) {
+func showOwedReply(row *board.AttackRow, self hotline.Party) {
 	step := row.First.FirstReplyStep(self)
 	if step == nil || row.Movers == nil || slices.Contains(row.Movers, self) {
 		return
@@ -55,7 +56,7 @@ func showOwedReply(row *words.Attack, self hotline.Party) {
 
 // nextMove returns who must act next in a case, and how. The gravest attack in which somebody must
 // act decides that. If there is none, the duties and steps of the case decide.
-func nextMove(c *words.Case, v casefile.Viewpoint) ([]hotline.Party, words.CaseAction) {
+func nextMove(c *board.Case, v casefile.Viewpoint) ([]hotline.Party, words.CaseAction) {
 	for _, row := range c.AttackRows {
 		if row.Movers != nil {
 			return row.Movers, row.Move

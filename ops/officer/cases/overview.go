@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
@@ -26,21 +27,21 @@ const (
 // Overview returns the agenda for a status from StatusWithAllDuties, and the live cases that are
 // disputed or late. A case is live while it has a duty, and for a day after its last mark. The
 // tasks say what is retracted, and who calls the director. last is as in [Reader.Agenda].
-func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *words.Agenda) *words.Overview {
+func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *board.Agenda) *board.Overview {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	r := s.requestForMarks(status)
 	s.Conn.Client.Expect(ctx, &desk.Request{Inbox: new(r)})
-	o := &words.Overview{Agenda: *s.Agenda(ctx, status, last)}
+	o := &board.Overview{Agenda: *s.Agenda(ctx, status, last)}
 	s.addMarked(ctx, o, status, r)
 	return o
 }
 
 // MarkedCases returns an overview without the agenda, for a caller that has read that already.
-func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *words.Overview {
+func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *board.Overview {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
-	o := new(words.Overview)
+	o := new(board.Overview)
 	s.addMarked(ctx, o, status, s.requestForMarks(status))
 	return o
 }
@@ -56,7 +57,7 @@ func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
 }
 
 // addMarked adds the marked cases that a request finds, and annotates the tasks.
-func (s *Reader) addMarked(ctx context.Context, o *words.Overview, status *desk.StatusView, r desk.InboxRequest) {
+func (s *Reader) addMarked(ctx context.Context, o *board.Overview, status *desk.StatusView, r desk.InboxRequest) {
 	owed := dutiesByCase(status.Duties)
 	var seen []desk.InboxItem
 	err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
@@ -91,9 +92,9 @@ func (s *Reader) addMarked(ctx context.Context, o *words.Overview, status *desk.
 
 // annotateTasks marks the tasks whose subject is retracted in one of the files, or only corrected,
 // and reads the calls for the director.
-func (s *Reader) annotateTasks(ctx context.Context, a *words.Agenda, files history.Files) {
+func (s *Reader) annotateTasks(ctx context.Context, a *board.Agenda, files history.Files) {
 	calls, read := 0, history.Files{}
-	for _, list := range [][]words.Task{a.Alarms, a.Tasks, a.Waits} {
+	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
 			switch t := &list[i]; {
 			case t.ShowsRetraction():
@@ -109,7 +110,7 @@ func (s *Reader) annotateTasks(ctx context.Context, a *words.Agenda, files histo
 					}
 				}
 				if f := read[*t.Case]; f != nil {
-					words.MarkTask(t, f)
+					board.MarkTask(t, f)
 				}
 			case t.Item.Cause == desk.CauseDirector && t.Case != nil && calls < maxMarkedCases:
 				calls++
@@ -122,7 +123,7 @@ func (s *Reader) annotateTasks(ctx context.Context, a *words.Agenda, files histo
 // describeCall adds the caller to a call for the director, and a statement that says what the case
 // is about: the one that gave the case its id may be the peer's own. After an error, the task still
 // says who is called.
-func (s *Reader) describeCall(ctx context.Context, t *words.Task) {
+func (s *Reader) describeCall(ctx context.Context, t *board.Task) {
 	s.Conn.ExpectCase(ctx, *t.Case)
 	b, _ := s.Notebook(ctx, *t.Case)
 	t.Call = b.Call

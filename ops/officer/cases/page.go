@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/courier"
 	"example.org/hotline/ops/officer/fault"
@@ -27,7 +28,7 @@ import (
 type Reader struct{ *query.Log }
 
 // Case reads a case, with a page of its conversation that leaves out the newest skip statements.
-func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip int) (*words.Case, error) {
+func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip int) (*board.Case, error) {
 	status, err := s.Conn.Status(ctx)
 	if err == nil {
 		err = index.indexNewStatements(ctx, s.Conn)
@@ -49,7 +50,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	past = file.withPhrases(past)
 	index.learn(past.File)
 	s.OwnSeatFirst(status.Duties)
-	c := &words.Case{CaseSummary: summarize(past.File, s.Viewpoint(), dutiesByCase(status.Duties)[id]),
+	c := &board.Case{CaseSummary: summarize(past.File, s.Viewpoint(), dutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
 	reports, err := s.reportsOf(ctx, past, func(*hotline.Statement) bool { return true })
 	if err != nil {
@@ -94,7 +95,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 // isDraftOf reports whether a draft belongs on the page of a case. That includes a draft that
 // forwards one of its requests, although such a draft has no case yet, or belongs to our case with
 // the further state.
-func isDraftOf(c *words.Case, h *hotline.Header) bool {
+func isDraftOf(c *board.Case, h *hotline.Header) bool {
 	if h.Case == nil {
 		return h.Re != nil && c.File.Find(*h.Re) != nil
 	}
@@ -104,7 +105,7 @@ func isDraftOf(c *words.Case, h *hotline.Header) bool {
 
 // addTrail reads the cases that are linked to c by a forwarded request, in either direction. It
 // then adds the rows of c's attacks, which combine what all these cases say.
-func (s *Reader) addTrail(ctx context.Context, c *words.Case, past *history.Case, status *desk.StatusView) error {
+func (s *Reader) addTrail(ctx context.Context, c *board.Case, past *history.Case, status *desk.StatusView) error {
 	c.TrailTLP = c.TLP
 	linked := slices.DeleteFunc(slices.Clone(c.Linked), func(l words.LinkedCase) bool {
 		return l.How != "passes-on" && l.How != "passed-on"
@@ -119,13 +120,13 @@ func (s *Reader) addTrail(ctx context.Context, c *words.Case, past *history.Case
 		c.Trail = append(c.Trail, other.File)
 		c.TrailTLP = hotline.StrictestTLP(c.TrailTLP, other.StrictestLabel())
 	}
-	c.AttackRows = slices.DeleteFunc(s.rowsOf(read, status), func(a words.Attack) bool { return !slices.Contains(a.Cases, c.ID) })
+	c.AttackRows = slices.DeleteFunc(s.rowsOf(read, status), func(a board.AttackRow) bool { return !slices.Contains(a.Cases, c.ID) })
 	return nil
 }
 
 // unwarned returns our open duties to alert, once for each party that has neither an alert nor a
 // draft of one.
-func unwarned(c *words.Case, past *history.Case) (list []desk.DutyView) {
+func unwarned(c *board.Case, past *history.Case) (list []desk.DutyView) {
 	waiting := seq.Without(past.Notified(), compose.WarnedParties(past, c.Drafts)...)
 	for _, d := range c.Owed {
 		assessment := past.File.Find(d.Subject)
@@ -159,7 +160,7 @@ func viewEntry(past *history.Case, e *history.Entry) *words.Entry {
 
 // summarizeCaseEntries derives from a case's statements its TLP label, our alerts, what we can
 // retract, and the statement that best describes the event.
-func summarizeCaseEntries(c *words.Case, self hotline.Party, caseEntries []*words.Entry) {
+func summarizeCaseEntries(c *board.Case, self hotline.Party, caseEntries []*words.Entry) {
 	var others, lists []*words.Entry
 	beginnings := c.File.Beginnings(self)
 	for _, e := range caseEntries {
@@ -244,7 +245,7 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *words.Conversation,
 
 // addNextActions sets what a case needs from our party: acknowledgements and releases first, then
 // the steps, the gravest first, then reports.
-func (s *Reader) addNextActions(c *words.Case, past *history.Case, all []*words.Entry) {
+func (s *Reader) addNextActions(c *board.Case, past *history.Case, all []*words.Entry) {
 	for n := range c.Owed {
 		if d := &c.Owed[n]; d.Class == hotline.DutyAcknowledge {
 			c.Next = append(c.Next, words.CaseAction{Do: "acknowledge", About: d.Subject, Party: d.Peer, Duty: d,
@@ -312,7 +313,7 @@ func (s *Reader) addNextActions(c *words.Case, past *history.Case, all []*words.
 
 // suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. A duty
 // joins an action with the same form and subject, if there is one.
-func (s *Reader) suggestNextStatement(c *words.Case, action words.CaseAction) {
+func (s *Reader) suggestNextStatement(c *board.Case, action words.CaseAction) {
 	if slices.ContainsFunc(c.Drafts, func(d history.Draft) bool { return covers(&d.Whole().Header, &action) }) {
 		return
 	}
@@ -341,7 +342,7 @@ func covers(h *hotline.Header, action *words.CaseAction) bool {
 }
 
 // offerOptionalForms sets the forms that this officer may use in a case without being obliged to.
-func (s *Reader) offerOptionalForms(c *words.Case, caseEntries []*words.Entry) {
+func (s *Reader) offerOptionalForms(c *board.Case, caseEntries []*words.Entry) {
 	newest := func(accepts func(*words.Entry) bool) *words.Entry {
 		for _, e := range slices.Backward(caseEntries) {
 			if !e.Retracted && accepts(e) {
@@ -483,7 +484,7 @@ func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*words.Reque
 		return r, err
 	}
 	r.Next = &words.Step{Do: string(step.Do), Party: step.Party, Form: step.Form, About: step.About.ID,
-		Command: words.Command(step)}
+		Command: board.Command(step)}
 	if step.Do == casefile.ConfirmEnd {
 		r.Next.Do, r.Next.Told = string(casefile.Confirm), true
 	}

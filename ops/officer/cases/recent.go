@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -51,21 +51,21 @@ func (s *Reader) IndexSince(ctx context.Context, since hotline.Time) (index *Ind
 
 // EndedAttacks returns the rows of the attacks that have ended recently, outside the cases in which
 // one of open goes on. complete is false if some cases were not read.
-func (s *Reader) EndedAttacks(ctx context.Context, r *Recent, all Lister, open []words.Attack,
-	status *desk.StatusView) (rows []words.Attack, complete bool) {
+func (s *Reader) EndedAttacks(ctx context.Context, r *Recent, all Lister, open []board.AttackRow,
+	status *desk.StatusView) (rows []board.AttackRow, complete bool) {
 	mayBegin := func(e CaseEntry) bool { return slices.Contains(beginningKinds, e.Kind) }
 	v := s.Viewpoint()
 	read, complete := s.readRecent(ctx, r, all, s.Time()-lately, func(f *CaseFile) bool {
 		// The list of open attacks has a limit, so a case that it lacks need not have ended.
 		return slices.ContainsFunc(f.Entries, mayBegin) && !goesOnIn(open, f.ID) && f.mayHaveEnded(v)
 	})
-	return slices.DeleteFunc(s.rowsOf(read, status), func(a words.Attack) bool { return a.First.GoesOn() }), complete
+	return slices.DeleteFunc(s.rowsOf(read, status), func(a board.AttackRow) bool { return a.First.GoesOn() }), complete
 }
 
 // WithdrawnAttacks returns the rows of each case in which another state has retracted something
 // since a time, or may have reported an end. complete is false if some cases were not read.
-func (s *Reader) WithdrawnAttacks(ctx context.Context, r *Recent, all Lister, since hotline.Time, open []words.Attack,
-	status *desk.StatusView) (byCase [][]words.Attack, complete bool) {
+func (s *Reader) WithdrawnAttacks(ctx context.Context, r *Recent, all Lister, since hotline.Time, open []board.AttackRow,
+	status *desk.StatusView) (byCase [][]board.AttackRow, complete bool) {
 	read, complete := s.readRecent(ctx, r, all, since, func(f *CaseFile) bool {
 		goesOn := goesOnIn(open, f.ID)
 		return slices.ContainsFunc(f.Entries, func(e CaseEntry) bool {
@@ -90,8 +90,8 @@ func (f *CaseFile) mayHaveEnded(v casefile.Viewpoint) bool {
 	return slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return !a.GoesOn() })
 }
 
-func goesOnIn(open []words.Attack, id hotline.CaseID) bool {
-	return slices.ContainsFunc(open, func(a words.Attack) bool { return a.First.GoesOn() && slices.Contains(a.Cases, id) })
+func goesOnIn(open []board.AttackRow, id hotline.CaseID) bool {
+	return slices.ContainsFunc(open, func(a board.AttackRow) bool { return a.First.GoesOn() && slices.Contains(a.Cases, id) })
 }
 
 // readRecent reads the newest of the wanted cases that have changed since a time.

@@ -24,12 +24,12 @@ const (
 )
 
 // CaseReport returns the report of one case. It shows our internal notes only if notes is set.
-func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*words.Report, error) {
+func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*board.Report, error) {
 	status, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r := &words.Report{Notes: notes}
+	r := &board.Report{Notes: notes}
 	if err := s.addReportCase(ctx, r, new(Index), id); err != nil {
 		return nil, err
 	}
@@ -45,31 +45,31 @@ func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) 
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}
-	r.Open = words.Overview{Agenda: *s.Agenda(ctx, status, nil)}
+	r.Open = board.Overview{Agenda: *s.Agenda(ctx, status, nil)}
 	for _, a := range c.AttackRows {
 		for _, row := range listedRows(board.RowsOf(&a)) {
-			row.Card = a.Card
+			row.Flood = a.Flood
 			r.Open.Attacks = append(r.Open.Attacks, row)
 		}
 	}
 	if err := s.addBusiness(ctx, r, status); err != nil {
 		return nil, err
 	}
-	for _, tasks := range []*[]words.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits} {
+	for _, tasks := range []*[]board.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits} {
 		*tasks = tasksOfCase(c, *tasks)
 	}
-	isOfOtherCase := func(t words.Task) bool { return !belongsTo(c, &t.DutyView) }
+	isOfOtherCase := func(t board.Task) bool { return !belongsTo(c, &t.DutyView) }
 	r.Open.Business, r.Open.OlderBusiness = slices.DeleteFunc(r.Open.Business, isOfOtherCase), nil
 	for i := range r.Open.Alarms {
 		if t := &r.Open.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
-			words.MarkTask(t, c.File)
+			board.MarkTask(t, c.File)
 		}
 	}
 	return r, s.finishReport(ctx, r, status)
 }
 
 // addRestOfFlood adds the other cases of its flood to the report of a case.
-func (s *Reader) addRestOfFlood(ctx context.Context, r *words.Report) error {
+func (s *Reader) addRestOfFlood(ctx context.Context, r *board.Report) error {
 	for _, id := range otherCasesOfFlood(r.Cases[0].Case) {
 		past, err := s.History(ctx, id)
 		if err == nil {
@@ -82,9 +82,9 @@ func (s *Reader) addRestOfFlood(ctx context.Context, r *words.Report) error {
 	return nil
 }
 
-func otherCasesOfFlood(c *words.Case) (ids []hotline.CaseID) {
+func otherCasesOfFlood(c *board.Case) (ids []hotline.CaseID) {
 	for _, a := range c.AttackRows {
-		for _, x := range cmp.Or(a.Card, new(words.AttackCard)).Rows {
+		for _, x := range cmp.Or(a.Flood, new(board.Flood)).Rows {
 			ids = append(ids, x.ID)
 		}
 	}
@@ -92,11 +92,11 @@ func otherCasesOfFlood(c *words.Case) (ids []hotline.CaseID) {
 }
 
 // listedRows returns the rows that are on the list of what is open.
-func listedRows(rows []words.Attack) []words.Attack {
-	return slices.DeleteFunc(slices.Clone(rows), func(a words.Attack) bool { return !a.First.GoesOn() && a.Movers == nil })
+func listedRows(rows []board.AttackRow) []board.AttackRow {
+	return slices.DeleteFunc(slices.Clone(rows), func(a board.AttackRow) bool { return !a.First.GoesOn() && a.Movers == nil })
 }
 
-func (s *Reader) addBusiness(ctx context.Context, r *words.Report, status *desk.StatusView) (err error) {
+func (s *Reader) addBusiness(ctx context.Context, r *board.Report, status *desk.StatusView) (err error) {
 	r.Open.Business, r.Open.OlderBusiness, err = s.Business(ctx, status)
 	if err != nil && fault.IsSingleStatementError(err) {
 		r.Open.Unread = append(r.Open.Unread, err)
@@ -107,9 +107,9 @@ func (s *Reader) addBusiness(ctx context.Context, r *words.Report, status *desk.
 
 // tasksOfCase returns the tasks of one case, without their statements: the report has the case's
 // own. The drafts of a flood are one task for many cases, so it takes that apart.
-func tasksOfCase(c *words.Case, tasks []words.Task) (own []words.Task) {
+func tasksOfCase(c *board.Case, tasks []board.Task) (own []board.Task) {
 	for _, whole := range tasks {
-		for _, t := range append([]words.Task{whole}, whole.Together...) {
+		for _, t := range append([]board.Task{whole}, whole.Together...) {
 			if belongsTo(c, &t.DutyView) {
 				t.Header, t.Body, t.Together = nil, nil, nil
 				own = append(own, t)
@@ -121,14 +121,14 @@ func tasksOfCase(c *words.Case, tasks []words.Task) (own []words.Task) {
 
 // belongsTo reports whether an item is one of a case, of its flood, or of a request that we have
 // passed on from it.
-func belongsTo(c *words.Case, d *desk.DutyView) bool {
+func belongsTo(c *board.Case, d *desk.DutyView) bool {
 	return d.Case != nil && (*d.Case == c.ID || slices.Contains(otherCasesOfFlood(c), *d.Case) ||
 		slices.ContainsFunc(c.Linked, func(l words.LinkedCase) bool { return l.How == "passed-on" && l.ID == *d.Case }))
 }
 
 // narrowToCase leaves in a status only the items of one case. In a flood, one row stands for a
 // party's duties in all cases, so the case's own duties take its place.
-func (s *Reader) narrowToCase(ctx context.Context, r *words.Report, status *desk.StatusView, c *words.Case) error {
+func (s *Reader) narrowToCase(ctx context.Context, r *board.Report, status *desk.StatusView, c *board.Case) error {
 	var items []desk.Item
 	for _, it := range status.Attention.Items {
 		row, own := it.Duty, c.Owed
@@ -177,7 +177,7 @@ func (s *Reader) narrowToCase(ctx context.Context, r *words.Report, status *desk
 
 // PeriodReport returns the report of the watch since a time: the cases that have moved, or are
 // disputed or late, what was said outside cases, and all that is open now.
-func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*words.Report, error) {
+func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*board.Report, error) {
 	status, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
@@ -187,12 +187,12 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 		return nil, err
 	}
 	o := s.Overview(ctx, status, nil)
-	r := &words.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
+	r := &board.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
 	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, o.Marked)); err != nil {
 		return nil, err
 	}
 	// Only the whole case tells its stage for certain.
-	slices.SortStableFunc(r.Cases, func(a, b words.ReportCase) int {
+	slices.SortStableFunc(r.Cases, func(a, b board.ReportCase) int {
 		return cmp.Or(compareGravity(&a.CaseSummary, &b.CaseSummary), cmp.Compare(b.Changed, a.Changed))
 	})
 	var talk []CaseEntry
@@ -221,7 +221,7 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 // addPeriodCases adds the most important cases to a report, and counts the others. They are those
 // whose attack goes on, and those of the period. It must read them, because no list of statements
 // shows a refusal.
-func (s *Reader) addPeriodCases(ctx context.Context, r *words.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
+func (s *Reader) addPeriodCases(ctx context.Context, r *board.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
 	index := new(Index)
 	live, unread, err := s.liveCases(ctx, index, status)
 	if err != nil {
@@ -264,15 +264,15 @@ func (s *Reader) addPeriodCases(ctx context.Context, r *words.Report, status *de
 			}
 		}
 	}
-	r.Open.Attacks = slices.DeleteFunc(listedRows(rows), func(a words.Attack) bool { return !slices.Contains(shown, a.ID) })
+	r.Open.Attacks = slices.DeleteFunc(listedRows(rows), func(a board.AttackRow) bool { return !slices.Contains(shown, a.ID) })
 	r.Open.UnreadCases = r.MoreAttacks
 	return nil
 }
 
 // addCaseOfCard adds to a case of a report another case of its card. That one has been read for its
 // row, and is not fetched again.
-func (s *Reader) addCaseOfCard(ctx context.Context, r *words.Report, to *words.ReportCase, past *history.Case) error {
-	c := &words.Case{CaseSummary: summarize(past.File, s.Viewpoint(), nil)}
+func (s *Reader) addCaseOfCard(ctx context.Context, r *board.Report, to *board.ReportCase, past *history.Case) error {
+	c := &board.Case{CaseSummary: summarize(past.File, s.Viewpoint(), nil)}
 	for _, e := range past.Entries {
 		if e.Statement != nil {
 			c.Entries = append(c.Entries, viewEntry(past, e))
@@ -282,22 +282,22 @@ func (s *Reader) addCaseOfCard(ctx context.Context, r *words.Report, to *words.R
 	}
 	linkRepliesAndAcks(c.Entries)
 	last, err := s.readLastSaid(ctx, r, c)
-	to.Together = append(to.Together, words.ReportCase{Case: c, Last: last})
+	to.Together = append(to.Together, board.ReportCase{Case: c, Last: last})
 	return err
 }
 
 // weighedCase is a case with the rows of its attacks.
 type weighedCase struct {
 	words.CaseSummary
-	rows      []words.Attack
+	rows      []board.AttackRow
 	gravity   int              // of the gravest
 	standsFor []hotline.CaseID // itself, and the other cases of its card
 }
 
 // weighCases returns some cases in the order by which a report chooses them. It drops one that a
 // card tells, and one that the row of another tells unless it is disputed or late.
-func (s *Reader) weighCases(read []*history.Case, rows []words.Attack, status *desk.StatusView) (list []weighedCase) {
-	v, owed, folded := s.Viewpoint(), dutiesByCase(status.Duties), words.FoldCards(rows)
+func (s *Reader) weighCases(read []*history.Case, rows []board.AttackRow, status *desk.StatusView) (list []weighedCase) {
+	v, owed, folded := s.Viewpoint(), dutiesByCase(status.Duties), board.FoldFloods(rows)
 	for _, past := range read {
 		if len(past.Entries) == 0 {
 			continue
@@ -308,12 +308,12 @@ func (s *Reader) weighCases(read []*history.Case, rows []words.Attack, status *d
 				continue
 			}
 			c.rows, c.gravity = append(c.rows, a), max(c.gravity, a.First.Gravity())
-			for _, x := range cmp.Or(a.Card, new(words.AttackCard)).Rows {
+			for _, x := range cmp.Or(a.Flood, new(board.Flood)).Rows {
 				c.standsFor, c.gravity = append(c.standsFor, x.ID), max(c.gravity, x.First.Gravity())
 			}
 		}
-		isInCard := slices.ContainsFunc(rows, func(a words.Attack) bool { return a.ID == c.ID && a.Card != nil })
-		isInRow := slices.ContainsFunc(rows, func(a words.Attack) bool { return slices.Contains(a.Cases[1:], c.ID) })
+		isInCard := slices.ContainsFunc(rows, func(a board.AttackRow) bool { return a.ID == c.ID && a.Flood != nil })
+		isInRow := slices.ContainsFunc(rows, func(a board.AttackRow) bool { return slices.Contains(a.Cases[1:], c.ID) })
 		if c.rows != nil || !isInCard && (!isInRow || c.Marks != nil) {
 			list = append(list, c)
 		}
@@ -354,12 +354,12 @@ func (s *Reader) rankCases(items []desk.InboxItem, status *desk.StatusView, mark
 	return ids
 }
 
-func (s *Reader) addReportCase(ctx context.Context, r *words.Report, index *Index, id hotline.CaseID) error {
+func (s *Reader) addReportCase(ctx context.Context, r *board.Report, index *Index, id hotline.CaseID) error {
 	c, err := s.Case(ctx, index, id, 0)
 	if err != nil {
 		return err
 	}
-	x := words.ReportCase{Case: c}
+	x := board.ReportCase{Case: c}
 	for _, a := range c.AttackRows {
 		r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
 	}
@@ -389,7 +389,7 @@ func (s *Reader) addReportCase(ctx context.Context, r *words.Report, index *Inde
 }
 
 // finishReport adds to a report what follows from its list, and then its label.
-func (s *Reader) finishReport(ctx context.Context, r *words.Report, status *desk.StatusView) error {
+func (s *Reader) finishReport(ctx context.Context, r *board.Report, status *desk.StatusView) error {
 	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
 	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
@@ -431,7 +431,7 @@ func (s *Reader) finishReport(ctx context.Context, r *words.Report, status *desk
 
 // addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as
 // strict as that of each item.
-func (s *Reader) addTasksAndLabels(ctx context.Context, r *words.Report) error {
+func (s *Reader) addTasksAndLabels(ctx context.Context, r *board.Report) error {
 	list, situations := board.OfReport(r)
 	for _, s := range situations.Situations {
 		r.TLP = hotline.StrictestTLP(r.TLP, s.Label)
@@ -454,12 +454,12 @@ func (s *Reader) addTasksAndLabels(ctx context.Context, r *words.Report) error {
 }
 
 // tightenByTask makes a report's label as strict as that of the statement or draft of a task.
-func (s *Reader) tightenByTask(ctx context.Context, r *words.Report, t *words.Task) error {
+func (s *Reader) tightenByTask(ctx context.Context, r *board.Report, t *board.Task) error {
 	if t.Header == nil {
 		return nil
 	}
 	st := &hotline.Statement{Header: *t.Header}
-	if t.Signer == "" && t.Action != words.SendAgain {
+	if t.Signer == "" && t.Action != board.SendAgain {
 		// The header of a task may lack the label, and never has that of a carried assessment.
 		var err error
 		if _, st, err = s.Conn.Find(ctx, t.Subject.String()); err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
@@ -13,7 +14,7 @@ import (
 
 // readLastSaid returns the entries for [words.ReportCase.Last]. It fetches those that are not on
 // the case's page, so that no number of later messages pushes an answer out of a report.
-func (s *Reader) readLastSaid(ctx context.Context, r *words.Report, c *words.Case) (list []*words.Entry, err error) {
+func (s *Reader) readLastSaid(ctx context.Context, r *board.Report, c *board.Case) (list []*words.Entry, err error) {
 	for _, x := range lastSaid(c.File, s.Party()) {
 		if n := slices.IndexFunc(c.Entries, func(e *words.Entry) bool { return e.ID == x.ID }); n >= 0 {
 			list = append(list, c.Entries[n])

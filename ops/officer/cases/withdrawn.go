@@ -56,7 +56,7 @@ type WithdrawnReader struct{ recent Recent }
 
 // Read returns the news since the oldest handover that is in force, of at least a day and at most a
 // week. open has the open attacks. If all is nil, Read lists the cases itself.
-func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, open *words.Overview, status *desk.StatusView,
+func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, open *board.Overview, status *desk.StatusView,
 	f *words.Formatter) Withdrawn {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
@@ -83,15 +83,15 @@ type writer struct {
 	*words.Formatter
 	self  hotline.Party
 	since hotline.Time
-	open  *words.Overview
+	open  *board.Overview
 }
 
 func (w *writer) isNews(x *casefile.Statement) bool { return x.From != w.self && x.Time >= w.since }
 
 // write words the rows of one case.
-func (w *writer) write(rows []words.Attack) WithdrawnCase {
+func (w *writer) write(rows []board.AttackRow) WithdrawnCase {
 	a := &rows[0]
-	text := w.AttackText(a, w.self)
+	text := board.TextOfRow(w.Formatter, a, w.self)
 	c := WithdrawnCase{ID: a.ID, Status: a.Status, Title: text.Title, Route: text.Route, Label: knownOrRed(a.TLP)}
 	listings := a.Listings.Addresses()
 	if acts := w.retractions(rows); acts != nil {
@@ -108,7 +108,7 @@ func (w *writer) write(rows []words.Attack) WithdrawnCase {
 }
 
 // retractions returns the newest retractions and corrections by other states, in their order.
-func (w *writer) retractions(rows []words.Attack) (parts []WithdrawnPart) {
+func (w *writer) retractions(rows []board.AttackRow) (parts []WithdrawnPart) {
 	f := rows[0].File
 	var corrected []*casefile.Statement
 	for _, c := range f.Corrections() {
@@ -142,7 +142,7 @@ func (w *writer) retractions(rows []words.Attack) (parts []WithdrawnPart) {
 
 // takenBack names the values that no longer stand in a case, with the advice that its page gives.
 // Those of each label have their own parts, so that a strict one does not hide the others.
-func (w *writer) takenBack(a *words.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
+func (w *writer) takenBack(a *board.AttackRow, listings []indicators.Listing) (parts []WithdrawnPart) {
 	listings = ListingsWithLists(a.File, listings)
 	for _, label := range []hotline.TLP{hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPRed} {
 		values, concerned := retractedElsewhere(listings, func(l indicators.Listing) bool {
@@ -169,12 +169,12 @@ func (w *writer) takenBack(a *words.Attack, listings []indicators.Listing) (part
 
 // reportedEnds tells the attacks that have left the lists only because another state reports their
 // end. Nobody here may have seen their sources yet.
-func (w *writer) reportedEnds(rows []words.Attack, listings []indicators.Listing) (parts []WithdrawnPart) {
+func (w *writer) reportedEnds(rows []board.AttackRow, listings []indicators.Listing) (parts []WithdrawnPart) {
 	for _, a := range rows {
 		if a.First.Traffic != casefile.ReportedEnded || !w.isNews(a.First.Last) {
 			continue
 		}
-		parts = append(parts, WithdrawnPart{Text: w.AttackText(&a, w.self).Sentence, At: a.First.Last.Time, Label: knownOrRed(a.TLP)})
+		parts = append(parts, WithdrawnPart{Text: board.TextOfRow(w.Formatter, &a, w.self).Sentence, At: a.First.Last.Time, Label: knownOrRed(a.TLP)})
 		sources := a.First.Sources()
 		standing := slices.DeleteFunc(slices.Clone(listings), func(l indicators.Listing) bool {
 			return l.State == indicators.Retracted || !slices.Contains(sources, valueOf(l))

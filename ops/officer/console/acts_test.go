@@ -9,9 +9,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -34,7 +34,7 @@ func (b *farBrowser) signForm(path string, form []string, texts ...string) {
 	time.Sleep(5 * time.Second)
 }
 
-func (b *farBrowser) caseOf(st *hotline.Statement) *words.Case {
+func (b *farBrowser) caseOf(st *hotline.Statement) *board.Case {
 	b.Helper()
 	c, err := b.session().Reader().Case(b.Context(), new(cases.Index), *st.InCase(), 0)
 	b.must(err)

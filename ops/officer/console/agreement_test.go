@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
@@ -97,7 +98,7 @@ func (c *playedCase) check(all *overviews) {
 	c.checkDuties(all.status, report)
 }
 
-func (c *playedCase) checkRetractions(ctx context.Context, page *words.Case, findings map[string]int) {
+func (c *playedCase) checkRetractions(ctx context.Context, page *board.Case, findings map[string]int) {
 	var items []*desk.InboxItem
 	for _, m := range c.moves {
 		i := slices.IndexFunc(page.Entries, func(e *words.Entry) bool { return e.ID == m.ID })
@@ -175,7 +176,7 @@ func (c *playedCase) inheritsAnswer(q *move) bool {
 	return answered && q == newest
 }
 
-func (c *playedCase) checkAddresses(ctx context.Context, page *words.Case) {
+func (c *playedCase) checkAddresses(ctx context.Context, page *board.Case) {
 	if c.detection == nil {
 		return
 	}
@@ -214,7 +215,7 @@ func (c *playedCase) checkAddresses(ctx context.Context, page *words.Case) {
 
 // checkDuties looks for each open duty of the ledger in the case file, on the desk and in the
 // report.
-func (c *playedCase) checkDuties(status *desk.StatusView, report *words.Report) {
+func (c *playedCase) checkDuties(status *desk.StatusView, report *board.Report) {
 	awaited := map[hotline.Duty]hotline.Duty{hotline.DutyAwait: hotline.DutyAcknowledge, hotline.DutyAwaitReply: hotline.DutyReply,
 		hotline.DutyAwaitSupplement: hotline.DutySupplement, hotline.DutyAwaitProgress: hotline.DutyProgress,
 		hotline.DutyAwaitFinal: hotline.DutyFinal}
@@ -230,7 +231,7 @@ func (c *playedCase) checkDuties(status *desk.StatusView, report *words.Report) 
 			return x.Class == d.Class && x.Subject == d.Subject
 		}), true)
 		c.want(name+" in the report", slices.ContainsFunc(slices.Concat(report.Ours, report.Theirs),
-			func(t words.Task) bool { return t.Class == d.Class }), true)
+			func(t board.Task) bool { return t.Class == d.Class }), true)
 	}
 }
 

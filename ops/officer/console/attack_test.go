@@ -10,13 +10,13 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -102,7 +102,7 @@ func (b *farBrowser) shows(path string, texts ...string) {
 		o := r.Overview(b.Context(), v, nil)
 		o.Attacks, o.UnreadCases, err = r.Attacks(b.Context(), new(cases.Index), v)
 		b.must(err)
-		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*words.Task) string { return "" })
+		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*board.Task) string { return "" })
 	} else {
 		out.WriteString(html.UnescapeString(b.do(path, anyTrips, path).page))
 	}

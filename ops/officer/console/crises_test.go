@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/quick"
@@ -173,14 +174,14 @@ func (c *crisis) checkReleasedRows(now overview) {
 	c.must(err)
 	p := &words.Formatter{Book: codebook.Open(codebook.English)}
 	for _, a := range rows {
-		old := p.AttackText(&a, "XA")
+		old := board.TextOfRow(p, &a, "XA")
 		holders := now.holders(old.Title)
 		if len(holders) != 1 {
 			c.Errorf("%d situations have the row %s", len(holders), old.Title)
 			continue
 		}
 		want := []string{old.Risk, old.What, old.Reported, old.Trail, old.Advice}
-		if len(holders[0].rows) <= 8 && a.Card != nil && len(a.Card.Rows) <= 8 || a.Card == nil { // a larger card quoted no state
+		if len(holders[0].rows) <= 8 && a.Flood != nil && len(a.Flood.Rows) <= 8 || a.Flood == nil { // a larger card quoted no state
 			want = append(want, old.AskAgain)
 			for _, l := range old.Lines {
 				want = append(want, l.Words)

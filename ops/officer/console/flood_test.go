@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -127,7 +127,7 @@ func (b *bed) printStatus(s *officer.Session) string {
 	o := s.Reader().Overview(ctx, v, nil)
 	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(cases.Index), v)
 	b.must(err)
-	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*words.Task) string { return "" })
+	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*board.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/words"
 )
 
 const lostRow = "192.0.2.9 -> 203.0.113.7"
@@ -36,7 +36,7 @@ func (m *meeting) askXC(row string) *hotline.Statement {
 }
 
 // wantAttacks checks how many attacks go on at XA, and returns them.
-func (m *meeting) wantAttacks(want int) []words.Attack {
+func (m *meeting) wantAttacks(want int) []board.AttackRow {
 	m.Helper()
 	rest()
 	rows := m.desks["XA-O1"].refreshed().session().CurrentStatus().Attacks

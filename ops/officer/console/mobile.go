@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/mobile"
 	"example.org/hotline/ops/officer/console/internal/read"
 	"example.org/hotline/ops/officer/console/internal/session"
@@ -58,7 +59,7 @@ func (d mobileDesk) Board(book *codebook.Book) mobile.Board {
 	return b
 }
 
-func (d mobileDesk) Card(b *codebook.Book, t *words.Task) mobile.Card {
+func (d mobileDesk) Card(b *codebook.Book, t *board.Task) mobile.Card {
 	return read.MobileCard(d.request(context.Background(), b), d.current.Load(), t)
 }
 

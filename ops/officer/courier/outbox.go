@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
@@ -59,10 +60,10 @@ const maxFileTasks = 64
 // Carrying lists the statements of a party without nodes that are still on their way. Each has one
 // task in a list, for all its addressees.
 type Carrying struct {
-	ToGive []words.Task // the file is in this officer's outbox
+	ToGive []board.Task // the file is in this officer's outbox
 	// Awaited holds the others that lack an acknowledgement. Item.Who names the colleague for whom
 	// the file was written, if there is one.
-	Awaited []words.Task
+	Awaited []board.Task
 	More    uint64 // files and waits beyond the limit
 }
 
@@ -83,7 +84,7 @@ func ReadCarrying(ctx context.Context, s *query.Log, peers []desk.PeerView) (c C
 		}
 		for _, w := range slices.Backward(waiting) {
 			x := &w.Statement
-			t := words.Task{Count: 1, ToCarry: true,
+			t := board.Task{Count: 1, ToCarry: true,
 				File: files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID),
 				DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
 					Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}}
@@ -104,8 +105,8 @@ func ReadCarrying(ctx context.Context, s *query.Log, peers []desk.PeerView) (c C
 	return c, nil
 }
 
-func (c *Carrying) add(list *[]words.Task, t words.Task) {
-	switch n := slices.IndexFunc(*list, func(x words.Task) bool { return x.Subject == t.Subject }); {
+func (c *Carrying) add(list *[]board.Task, t board.Task) {
+	switch n := slices.IndexFunc(*list, func(x board.Task) bool { return x.Subject == t.Subject }); {
 	case n >= 0:
 		(*list)[n].AlsoTo = append((*list)[n].AlsoTo, t.Peer)
 	case len(*list) == maxFileTasks:

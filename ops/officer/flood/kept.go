@@ -18,10 +18,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -167,7 +167,7 @@ func (st *store) removeOld(now time.Time) (err error) {
 
 // Unsent returns the acts that this machine has not completed, the oldest first. If there are none,
 // it sends no request.
-func Unsent(ctx context.Context, s *officer.Session) (list []words.UnsentList, err error) {
+func Unsent(ctx context.Context, s *officer.Session) (list []board.UnsentList, err error) {
 	entries, _ := os.ReadDir(filepath.Join(s.Settings.Home, keptDir)) // there may be none
 	var st *store
 	for _, e := range entries {
@@ -181,17 +181,17 @@ func Unsent(ctx context.Context, s *officer.Session) (list []words.UnsentList, e
 			}
 		}
 		if a, err := st.load(name); err != nil {
-			list = append(list, words.UnsentList{Name: name, Status: hotline.Actual, Err: fault.Explain(err)})
+			list = append(list, board.UnsentList{Name: name, Status: hotline.Actual, Err: fault.Explain(err)})
 		} else if a != nil {
 			list = append(list, a.waiting())
 		}
 	}
-	slices.SortFunc(list, func(a, b words.UnsentList) int { return cmp.Compare(a.Issued, b.Issued) })
+	slices.SortFunc(list, func(a, b board.UnsentList) int { return cmp.Compare(a.Issued, b.Issued) })
 	return list, nil
 }
 
-func (a *act) waiting() words.UnsentList {
-	w := words.UnsentList{Name: a.name, Issued: a.Issued, Status: a.Status}
+func (a *act) waiting() board.UnsentList {
+	w := board.UnsentList{Name: a.name, Issued: a.Issued, Status: a.Status}
 	for _, j := range a.Jobs {
 		if !j.Done {
 			w.Parties = append(w.Parties, j.Party)

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
@@ -20,7 +21,7 @@ const mostRequests = 2
 
 // account tells a case in three paragraphs: what was attacked, whether it goes on, and who must
 // act. But for a title or a proposal, it uses only codes, so it is in the reader's language.
-func (p *page) account(c *words.ReportCase) []paragraph {
+func (p *page) account(c *board.ReportCase) []paragraph {
 	f := c.File
 	if f == nil || f.Opening() == nil {
 		return nil
@@ -108,7 +109,7 @@ func (p *page) tell(key codebook.Key, x *casefile.Statement, args ...string) str
 // unbroken keeps a time on one line. In Arabic, the halves of a broken date read as another date.
 var unbroken = strings.NewReplacer("-", "\u2011", " ", "\u00a0")
 
-func (p *page) beginning(c *words.ReportCase, facts *hotline.Facts) string {
+func (p *page) beginning(c *board.ReportCase, facts *hotline.Facts) string {
 	f := c.File
 	var first *casefile.Statement
 	var warned []hotline.Party
@@ -177,7 +178,7 @@ func codeOf(field, name string) uint8 { return uint8(slices.Index(hotline.FactCo
 
 // target says what was attacked: the sectors, or else the title of the case. Of a vote it gives
 // the verdict.
-func (p *page) target(c *words.ReportCase, facts *hotline.Facts) string {
+func (p *page) target(c *board.ReportCase, facts *hotline.Facts) string {
 	if verdict := p.voteLead(c); verdict != "" && p.report.Since == 0 { // the whole question follows
 		return verdict
 	}
@@ -308,7 +309,7 @@ func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Res
 
 // course says how each attack of a case stands, from the rows that every list shows. A victim's
 // word leads, since no report outweighs it. A report leads only while no victim has spoken.
-func (p *page) course(c *words.ReportCase) (lead, rest string) {
+func (p *page) course(c *board.ReportCase) (lead, rest string) {
 	rows := c.AttackRows
 	if p.report.Since != 0 && c.Rows != nil {
 		rows = c.Rows // those also know the other cases of the period
@@ -320,7 +321,7 @@ func (p *page) course(c *words.ReportCase) (lead, rest string) {
 	var word *casefile.Statement
 	for n := range rows {
 		a := &rows[n]
-		text := p.AttackText(a, p.report.Party)
+		text := board.TextOfRow(p.Formatter, a, p.report.Party)
 		stands = append(stands, p.stands(a, &text))
 		silences = append(silences, p.silence(a))
 		word = cmp.Or(word, a.First.Word, a.First.FormerEnd)
@@ -336,7 +337,7 @@ func (p *page) course(c *words.ReportCase) (lead, rest string) {
 
 // stands words the row of an attack. It names both ends, because the traffic from another state
 // may stand otherwise.
-func (p *page) stands(a *words.Attack, text *words.AttackText) string {
+func (p *page) stands(a *board.AttackRow, text *board.RowText) string {
 	if w := text.Word; w != nil && w.Known() {
 		return p.tell(codebook.Key("report.now-"+w.Says.String()), w.Word, "parties", text.From)
 	}
@@ -349,7 +350,7 @@ func (p *page) stands(a *words.Attack, text *words.AttackText) string {
 
 // silence says that the victims of a row have not said whether the traffic has ended, or that their
 // word cannot be read. Otherwise it returns "".
-func (p *page) silence(a *words.Attack) string {
+func (p *page) silence(a *board.AttackRow) string {
 	x := &a.First
 	hasSpoken := slices.ContainsFunc(a.Words, func(w casefile.Attack) bool { return w.Victim == x.Victim && w.Says != 0 })
 	switch {
@@ -408,7 +409,7 @@ func unlessRepeated(f *casefile.File, fact func(*casefile.Statement) string) fun
 }
 
 // passedOn names the states to which we have passed on a request of the case, with their answer.
-func (p *page) passedOn(c *words.ReportCase) string {
+func (p *page) passedOn(c *board.ReportCase) string {
 	var to []hotline.Party
 	for _, l := range c.Linked {
 		if l.How == "passed-on" {
@@ -426,8 +427,8 @@ func (p *page) passedOn(c *words.ReportCase) string {
 }
 
 // nextMove says who must act next, and how.
-func (p *page) nextMove(c *words.ReportCase) string {
-	standing := p.Standing(c.Case, p.report.Party)
+func (p *page) nextMove(c *board.ReportCase) string {
+	standing := board.StandingOf(p.Formatter, c.Case, p.report.Party)
 	switch {
 	case c.State != words.CaseOpen:
 		return ""

@@ -7,12 +7,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 )
 
 // forwarded returns the statements of a case that admissions have passed on to us as an adviser.
 // They are not in our log, so each has the time that its author gave it.
-func (p *page) forwarded(c *words.ReportCase) exchange {
+func (p *page) forwarded(c *board.ReportCase) exchange {
 	byID := map[hotline.ID]*words.Entry{}
 	for _, e := range entriesOf(c) {
 		a, ok := e.Body.(*hotline.Admission)

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/desktest"
 )
@@ -24,13 +25,13 @@ func TestAdvisersReportHasTheForwardedStatements(t *testing.T) {
 		return hotline.Excerpt{Statement: st.Raw, Blind: blind[:], Body: body}
 	}
 	early, late := excerpt(1, "Early."), excerpt(2, "Late.")
-	c := &words.ReportCase{Case: new(words.Case)}
+	c := &board.ReportCase{Case: new(board.Case)}
 	for n, excerpts := range [][]hotline.Excerpt{{late}, {early, late}} {
 		e := entry(n, hotline.KindAdmission, "")
 		e.Body = &hotline.Admission{Adviser: "XE", Text: "Advise us.", Excerpts: excerpts}
 		c.Entries = append(c.Entries, e)
 	}
-	p := &page{Formatter: &words.Formatter{Book: codebook.Open(codebook.English)}, report: &words.Report{Party: "XE"}}
+	p := &page{Formatter: &words.Formatter{Book: codebook.Open(codebook.English)}, report: &board.Report{Party: "XE"}}
 	if got := p.forwarded(c).Sayings; len(got) != 2 || got[0].Words != "Early." || got[1].Words != "Late." {
 		t.Errorf("the adviser reads %+v", got)
 	}

@@ -116,7 +116,7 @@ func (p *page) itemName(it board.Item) string {
 	kind, urgency := "", ""
 	if it.Task != nil {
 		t := *it.Task
-		if t.Action == words.Release {
+		if t.Action == board.Release {
 			t.Action = 0 // the reader need not be the officer who signs
 		}
 		it.Task, kind = &t, p.graveKind(&t)
@@ -128,8 +128,8 @@ func (p *page) itemName(it board.Item) string {
 }
 
 // subjectOf returns the title of what a task is about, unless the table of attacks has it.
-func (p *page) subjectOf(t *words.Task) string {
-	isInTable := slices.ContainsFunc(p.report.Cases, func(c words.ReportCase) bool {
+func (p *page) subjectOf(t *board.Task) string {
+	isInTable := slices.ContainsFunc(p.report.Cases, func(c board.ReportCase) bool {
 		return c.Rows != nil && p.number(&c.ID) == p.number(t.Case)
 	})
 	if t.Header == nil || isInTable {
@@ -185,7 +185,7 @@ func (p *page) legalDecisions(s *board.Situation) (texts []string) {
 
 // standingOrders returns what we must do in a case although no task says so: defend against an
 // attack of which we were warned, and see a request through that we have passed on.
-func (p *page) standingOrders(c *words.ReportCase) (lines []line) {
+func (p *page) standingOrders(c *board.ReportCase) (lines []line) {
 	if slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
 		return a.Victim == p.report.Party && a.GoesOn() && c.File.Alert(a.Other, a.Victim) != nil
 	}) {
@@ -199,7 +199,7 @@ func (p *page) standingOrders(c *words.ReportCase) (lines []line) {
 
 // graveKind names the statement that waits for an acknowledgement if it is grave, so that a call
 // for consultations is not counted among the messages.
-func (p *page) graveKind(t *words.Task) string {
+func (p *page) graveKind(t *board.Task) string {
 	for _, c := range p.report.Cases {
 		for _, e := range c.Entries {
 			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && isGrave(&e.Header) {

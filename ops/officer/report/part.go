@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/board"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Ceilings lists the labels up to which a report can be written. A report is at least AMBER.
@@ -17,7 +16,7 @@ var Ceilings = []hotline.TLP{hotline.TLPAmberStrict, hotline.TLPAmber}
 // WriteUpTo writes the report of a period for readers who may get nothing stricter than a ceiling.
 // If the report is stricter, the page has only its situations, and says that it is a part. A
 // ceiling of 0 allows every report, also that of a case.
-func WriteUpTo(w io.Writer, r *words.Report, ceiling hotline.TLP, b *codebook.Book, links ...Link) error {
+func WriteUpTo(w io.Writer, r *board.Report, ceiling hotline.TLP, b *codebook.Book, links ...Link) error {
 	if r.TLP >= ceiling {
 		return Write(w, r, b, links...)
 	}
@@ -26,7 +25,7 @@ func WriteUpTo(w io.Writer, r *words.Report, ceiling hotline.TLP, b *codebook.Bo
 	}
 	// The page gets a report without any statement, so that no other section can show one. It lacks
 	// the counts of what was not read too, because they may include stricter cases.
-	p := newHead(&words.Report{Party: r.Party, Officer: r.Officer, Summary: r.Summary, Made: r.Made, Since: r.Since,
+	p := newHead(&board.Report{Party: r.Party, Officer: r.Officer, Summary: r.Summary, Made: r.Made, Since: r.Since,
 		TLP: ceiling}, b)
 	p.Links = links
 	p.Warnings = []string{p.Text("report.part", "label", p.Isolate(ceiling.String()))}

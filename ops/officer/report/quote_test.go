@@ -13,11 +13,11 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-func printed(t *testing.T, c *words.Case, l codebook.Language) string {
+func printed(t *testing.T, c *board.Case, l codebook.Language) string {
 	t.Helper()
 	c.State, c.Status = words.CaseOpen, hotline.Actual
 	var page strings.Builder
-	r := &words.Report{TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}
+	r := &board.Report{TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}
 	if err := Write(&page, r, codebook.Open(l)); err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +30,7 @@ func TestOptionsStayQuotations(t *testing.T) {
 	options := []string{"نعم", "No”»\nXC, XD"}
 	votes := &hotline.Count{From: "XA", Closes: 9, Parties: 4, Needed: 3, For: 1,
 		Options: []hotline.OptionCount{{Text: options[0], Parties: []hotline.Party{"XA"}}, {Text: options[1]}}}
-	c := &words.Case{Questions: []words.Counted{{InboxItem: desk.InboxItem{Kind: hotline.KindQuestion},
+	c := &board.Case{Questions: []words.Counted{{InboxItem: desk.InboxItem{Kind: hotline.KindQuestion},
 		Asks: &hotline.Question{Text: "هل نجتمع؟", Options: options, Closes: 9}, Count: votes}}}
 	for _, l := range codebook.Languages {
 		page := codebook.WithoutIsolates(printed(t, c, l))
@@ -47,7 +47,7 @@ func TestOptionsStayQuotations(t *testing.T) {
 // Promise: the record keeps the lines of a text inside its quotation. The brief has one line.
 func TestRecordKeepsLines(t *testing.T) {
 	const text = "We ask:\n  1. the logs\n\n12:00 XA → XB · Reply"
-	c := new(words.Case)
+	c := new(board.Case)
 	c.Entries = append(c.Entries, entry(0, hotline.KindText, text+strings.Repeat("\n", 900)+"End.\n"))
 	wantMatch(t, printed(t, c, codebook.English), `<q dir="auto">`+regexp.QuoteMeta(text)+"\n\nEnd.</q>")
 	if got := board.Shorten(quoteLines(text)); got != quote(text) {

@@ -81,7 +81,7 @@ type page struct {
 	Said     []exchange
 	Appendix []*section
 
-	report     *words.Report
+	report     *board.Report
 	list       *board.List
 	board      *board.Board
 	situations []*board.Text
@@ -94,7 +94,7 @@ const maxSummary = 600
 func (*page) MaxSummary() int { return maxSummary }
 
 // Write writes the page in the language of b.
-func Write(w io.Writer, r *words.Report, b *codebook.Book, links ...Link) error {
+func Write(w io.Writer, r *board.Report, b *codebook.Book, links ...Link) error {
 	if err := checkSummary(r); err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func Write(w io.Writer, r *words.Report, b *codebook.Book, links ...Link) error 
 	return pageTemplate().Execute(w, p)
 }
 
-func checkSummary(r *words.Report) error {
+func checkSummary(r *board.Report) error {
 	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
 		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
 	}
@@ -115,7 +115,7 @@ func checkSummary(r *words.Report) error {
 
 // withOpenCasesFirst returns a copy of a report. To its reader a case is open while somebody must
 // act, even if no deadline runs.
-func withOpenCasesFirst(r *words.Report) *words.Report {
+func withOpenCasesFirst(r *board.Report) *board.Report {
 	own := *r
 	own.Cases = slices.Clone(r.Cases)
 	for i, c := range own.Cases {
@@ -125,15 +125,15 @@ func withOpenCasesFirst(r *words.Report) *words.Report {
 			own.Cases[i].Case = &open
 		}
 	}
-	rank := func(c words.ReportCase) int { return slices.Index([]bool{c.State == words.CaseOpen, true}, true) }
-	slices.SortStableFunc(own.Cases, func(a, b words.ReportCase) int {
+	rank := func(c board.ReportCase) int { return slices.Index([]bool{c.State == words.CaseOpen, true}, true) }
+	slices.SortStableFunc(own.Cases, func(a, b board.ReportCase) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b))
 	})
 	return &own
 }
 
 // newHead returns a page with only its label, its author, the summary and the title of a period.
-func newHead(r *words.Report, b *codebook.Book) *page {
+func newHead(r *board.Report, b *codebook.Book) *page {
 	p := &page{Formatter: &words.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
@@ -145,7 +145,7 @@ func newHead(r *words.Report, b *codebook.Book) *page {
 	return p
 }
 
-func newPage(r *words.Report, b *codebook.Book) (*page, error) {
+func newPage(r *board.Report, b *codebook.Book) (*page, error) {
 	p := newHead(r, b)
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)
 	p.list, p.board = board.OfReport(r)
@@ -176,11 +176,11 @@ func newPage(r *words.Report, b *codebook.Book) (*page, error) {
 // numbers.
 func (p *page) orderCases() {
 	order := slices.Concat(p.board.Attacks(), p.board.Business(board.OursSection, board.ColleagueSection, board.WaitingSection, board.LaterSection))
-	place := func(c words.ReportCase) uint {
+	place := func(c board.ReportCase) uint {
 		// A case without a situation gets the largest number.
 		return uint(slices.IndexFunc(order, func(s *board.Situation) bool { return slices.Contains(s.Cases, c.ID) }))
 	}
-	slices.SortStableFunc(p.report.Cases, func(a, b words.ReportCase) int { return cmp.Compare(place(a), place(b)) })
+	slices.SortStableFunc(p.report.Cases, func(a, b board.ReportCase) int { return cmp.Compare(place(a), place(b)) })
 }
 
 // picture returns the timeline of the one case, with that of a request that we have passed on.

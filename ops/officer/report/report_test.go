@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
@@ -24,14 +25,14 @@ func entry(index int, k hotline.Kind, text string) *words.Entry {
 
 // Promise: each statement that the desk has read is printed, and the brief counts the others.
 func TestAFloodIsCounted(t *testing.T) {
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	c.Entries = append(c.Entries, entry(0, hotline.KindDispute, "We object."), entry(1, hotline.KindAlert, "Do not restart."))
 	c.Entries[1].Retracted = true
 	for n := 2; n < 200; n++ {
 		c.Entries = append(c.Entries, entry(n, hotline.KindText, fmt.Sprintf("Message %d.", n)))
 	}
 	var page strings.Builder
-	r := &words.Report{TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}, MoreStatements: 50}
+	r := &board.Report{TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}, MoreStatements: 50}
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
@@ -53,10 +54,10 @@ func TestCodedReplyIsPrintedOnce(t *testing.T) {
 	e.Header.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultLeadsOn}}
 	e.Body = &hotline.Reply{Language: "fr", LeadsTo: "XC",
 		Text: prose.OutcomesAsText(codebook.Open(codebook.French), e.Header.Outcomes, 0)}
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	c.Entries = append(c.Entries, e)
 	var page strings.Builder
-	r := &words.Report{TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}
+	r := &board.Report{TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +70,7 @@ func TestCodedReplyIsPrintedOnce(t *testing.T) {
 // Promise: the routine parts of a correction push neither a request nor the officers' own words off
 // the page.
 func TestACorrectionLeavesRoom(t *testing.T) {
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	var list []casefile.Statement
 	add := func(k hotline.Kind, text string, issued hotline.Time, re *hotline.ID) *words.Entry {
 		e := entry(len(list), k, text)
@@ -84,7 +85,7 @@ func TestACorrectionLeavesRoom(t *testing.T) {
 	}
 	c.File = casefile.New(c.ID, list)
 	var page strings.Builder
-	r := &words.Report{TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}
+	r := &board.Report{TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +98,7 @@ func TestACorrectionLeavesRoom(t *testing.T) {
 // retracted that still stands.
 func TestCorrectionHasTheLastWord(t *testing.T) {
 	const ongoing, ended, source = 1, 3, "198.51.100.42"
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	var list []casefile.Statement
 	add := func(k hotline.Kind, issued hotline.Time, re *hotline.ID, body hotline.Body) *hotline.ID {
 		e := entry(len(list), k, "")
@@ -114,7 +115,7 @@ func TestCorrectionHasTheLastWord(t *testing.T) {
 	c.Addresses = []indicators.Listing{{State: indicators.Added, Row: hotline.TrafficRow{Source: source}},
 		{State: indicators.Retracted, Row: hotline.TrafficRow{Source: source, Target: "203.0.113.91"}}}
 	var page strings.Builder
-	err := Write(&page, &words.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}, codebook.Open(codebook.English))
+	err := Write(&page, &board.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}, codebook.Open(codebook.English))
 	if got := page.String(); err != nil || !strings.Contains(got, "ongoing") || strings.Count(got, source) != 1 {
 		t.Errorf("%v:\n%s", err, got)
 	}
@@ -133,10 +134,10 @@ func TestRefusalMayComeFromTheTrail(t *testing.T) {
 				Outcomes: []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}}
 			list = append(list, casefile.Of(&hotline.Statement{ID: hotline.ID{byte(i + 1)}, Header: h}, h.Issued, nil))
 		}
-		c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+		c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 		c.Entries, c.File = append(c.Entries, q), casefile.New(c.ID, list)
 		var page strings.Builder
-		r := &words.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}
+		r := &board.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}
 		if err := Write(&page, r, codebook.Open(codebook.English)); err != nil || !strings.Contains(page.String(), want) {
 			t.Errorf("no %q, error %v:\n%s", want, err, &page)
 		}
@@ -145,7 +146,7 @@ func TestRefusalMayComeFromTheTrail(t *testing.T) {
 
 // Promise: what one victim was told is not said of another.
 func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	facts := func(sector, state string) hotline.Facts {
 		return hotline.Facts{Sectors: []uint16{uint16(codeOf("sector", sector))}, State: codeOf("state", state)}
 	}
@@ -156,7 +157,7 @@ func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
 			Body: &hotline.Final{Facts: facts("energy", "ended")}}})
 	c.Words = c.File.Words("XA")
 	var page strings.Builder
-	r := &words.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}
+	r := &board.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
@@ -170,23 +171,23 @@ func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
 
 // warnedCase returns the report of a case in which XB has warned XA, and then written some
 // messages. XA has some deadlines of one sort.
-func warnedCase(messages, deadlines int, p hotline.Precedence) *words.Report {
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+func warnedCase(messages, deadlines int, p hotline.Precedence) *board.Report {
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	warning := entry(0, hotline.KindAlert, "")
 	warning.Body = &hotline.Alert{Text: strings.Repeat("The pumps get false commands. ", 5) + "Do not restart them."}
 	c.Entries = append(c.Entries, warning)
 	for n := range messages {
 		c.Entries = append(c.Entries, entry(n+1, hotline.KindDispute, fmt.Sprintf("Objection %d.", n)))
 	}
-	r := &words.Report{TLP: hotline.TLPAmber, Made: 1, Cases: []words.ReportCase{{Case: c}}}
+	r := &board.Report{TLP: hotline.TLPAmber, Made: 1, Cases: []board.ReportCase{{Case: c}}}
 	for n := range deadlines {
-		r.Open.Waits = append(r.Open.Waits, words.Task{Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAwaitReply,
+		r.Open.Waits = append(r.Open.Waits, board.Task{Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAwaitReply,
 			Peer: hotline.Party(fmt.Sprintf("Y%c", 'A'+n)), Status: hotline.Actual, Precedence: p, Deadline: 2000}})
 	}
 	return r
 }
 
-func pageOf(t *testing.T, r *words.Report) string {
+func pageOf(t *testing.T, r *board.Report) string {
 	t.Helper()
 	var page strings.Builder
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
@@ -229,12 +230,12 @@ func TestNothingIsLeftOutToFit(t *testing.T) {
 
 // attack is a case in which XB asks XA to stop the traffic, as XB's desk has it.
 type attack struct {
-	*words.Case
+	*board.Case
 	list []casefile.Statement
 }
 
 func newAttack(n int, title string) *attack {
-	a := &attack{Case: &words.Case{CaseSummary: words.CaseSummary{ID: hotline.CaseID{Party: "XB", ID: hotline.ID{byte(n), 1}},
+	a := &attack{Case: &board.Case{CaseSummary: words.CaseSummary{ID: hotline.CaseID{Party: "XB", ID: hotline.ID{byte(n), 1}},
 		State: words.CaseSettled, Status: hotline.Actual, Precedence: hotline.Priority, Parties: []hotline.Party{"XA"}},
 		Movers: []hotline.Party{"XB"}, Move: words.CaseAction{Do: "confirm"}}}
 	a.ask(title)
@@ -268,17 +269,17 @@ func (a *attack) confirm(says hotline.Confirmation) {
 		Confirms: says}, new(hotline.Information))
 }
 
-func (a *attack) inReport() words.ReportCase {
+func (a *attack) inReport() board.ReportCase {
 	a.File = casefile.New(a.ID, a.list)
 	a.Words, a.Attacks, a.Continues = a.File.Words("XB"), a.File.Attacks(), nil
 	if len(a.Words) > 0 && a.Words[0].Says == hotline.TrafficContinues {
 		a.Continues = []hotline.Party{a.Words[0].Victim}
 		a.State = words.CaseOpen
 	}
-	row := words.Attack{CaseSummary: a.CaseSummary, First: a.Attacks[0], Victims: []hotline.Party{"XB"}, Header: &a.Entries[0].Header,
+	row := board.AttackRow{CaseSummary: a.CaseSummary, First: a.Attacks[0], Victims: []hotline.Party{"XB"}, Header: &a.Entries[0].Header,
 		Body: a.Entries[0].Body, Movers: a.Attacks[0].Movers, Move: words.CaseAction{Do: string(a.Attacks[0].Move)}}
-	a.AttackRows = []words.Attack{row}
-	return words.ReportCase{Case: a.Case, Opening: a.Entries[0], Rows: a.AttackRows}
+	a.AttackRows = []board.AttackRow{row}
+	return board.ReportCase{Case: a.Case, Opening: a.Entries[0], Rows: a.AttackRows}
 }
 
 // textOf returns the words of one section of a page.
@@ -299,7 +300,7 @@ func wantMatch(t *testing.T, text, pattern string) {
 // them. It uses no number that its table does not explain.
 func TestBusyDayHasEachCase(t *testing.T) {
 	const cases, declined = 24, 3
-	r := &words.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2}
+	r := &board.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2}
 	for n := range cases {
 		a := newAttack(n, fmt.Sprintf("Target %d.", n))
 		if a.State = words.CaseOpen; n >= cases-declined {
@@ -329,7 +330,7 @@ func TestSecondRequestIsToldLast(t *testing.T) {
 	a.confirm(hotline.TrafficEnded)
 	a.ask("It is back.")
 	a.answer(hotline.ResultRefused)
-	got := textOf(pageOf(t, &words.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []words.ReportCase{a.inReport()}}), "happened")
+	got := textOf(pageOf(t, &board.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []board.ReportCase{a.inReport()}}), "happened")
 	wantMatch(t, got, `XA: Declines.*has done so\..*asked XA again to stop the traffic; XA declined\.`)
 	if strings.Contains(got, "No word") {
 		t.Errorf("the victim is called silent:\n%s", got)
@@ -347,7 +348,7 @@ func TestRefusalIsSeen(t *testing.T) {
 	ended.confirm(hotline.TrafficEnded)
 	closed := ended.inReport()
 	closed.State, closed.Movers = words.CaseClosed, nil
-	r := &words.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, Cases: []words.ReportCase{closed, a.inReport()}}
+	r := &board.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, Cases: []board.ReportCase{closed, a.inReport()}}
 	page := pageOf(t, r)
 	wantMatch(t, textOf(page, "attacks"),
 		`\[1\][^\n]*Hospital[^\n]*\nXA +Declines [\d:]+[^\n]*legal assistance[^\n]*Our turn.*\[2\][^\n]*Water[^\n]*\nXA [^\n]*has ended`)

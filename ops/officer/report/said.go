@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
@@ -57,7 +58,7 @@ type act struct {
 
 // actsOf returns the entries of a case that speak for an act. A part whose signatures do not verify
 // is not folded away.
-func (p *page) actsOf(c *words.ReportCase) (list []act) {
+func (p *page) actsOf(c *board.ReportCase) (list []act) {
 	f := cmp.Or(c.File, new(casefile.File))
 	acts := map[hotline.ID]casefile.Act{}
 	for _, a := range f.Acts() {
@@ -85,7 +86,7 @@ func kindAnswered(f *casefile.File, x *casefile.Statement) hotline.Kind {
 
 // entriesOf returns the statements of a case, the oldest first. Of a long case only the end was
 // read, so it adds the statement that names the case, and what each party said last.
-func entriesOf(c *words.ReportCase) []*words.Entry {
+func entriesOf(c *board.ReportCase) []*words.Entry {
 	list := slices.Clone(c.Entries)
 	for _, e := range append(slices.Clip(c.Last), c.Opening) {
 		if e != nil && !slices.ContainsFunc(list, func(x *words.Entry) bool { return x.ID == e.ID }) {
@@ -97,7 +98,7 @@ func entriesOf(c *words.ReportCase) []*words.Entry {
 }
 
 // isLast reports whether a statement is among what the parties of a case said last.
-func isLast(c *words.ReportCase, id hotline.ID) bool {
+func isLast(c *board.ReportCase, id hotline.ID) bool {
 	return slices.ContainsFunc(c.Last, func(e *words.Entry) bool { return e.ID == id })
 }
 
@@ -142,7 +143,7 @@ func (p *page) exchanges() (list []exchange) {
 
 // recordedActs returns the acts of a case in the report's period. It adds the warning and what each
 // party said last, however old they are.
-func (p *page) recordedActs(c *words.ReportCase) []act {
+func (p *page) recordedActs(c *board.ReportCase) []act {
 	acts := p.actsOf(c)
 	warning := warningOf(acts)
 	return slices.DeleteFunc(acts, func(a act) bool {

@@ -125,7 +125,7 @@ func (p *page) appendix() (list []*section) {
 }
 
 // caseLine is the line of a case without an attack, in the report of a period.
-func (p *page) caseLine(c *words.ReportCase) line {
+func (p *page) caseLine(c *board.ReportCase) line {
 	return line{Time: minute(c.Opened), Words: board.Shorten(words.IsolateAddresses(p.title(c))),
 		Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.incident(c))}
@@ -134,7 +134,7 @@ func (p *page) caseLine(c *words.ReportCase) line {
 // lastLines returns what each party of a case said last. The parties that refuse something come
 // first, then those that spoke last, and then we. It leaves out what a table quotes. The brief of
 // a period has only the refusals that no situation tells.
-func (p *page) lastLines(c *words.ReportCase) []line {
+func (p *page) lastLines(c *board.ReportCase) []line {
 	var parties []hotline.Party
 	said := map[hotline.Party][]act{}
 	isFolded := slices.ContainsFunc(p.situations, func(t *board.Text) bool { return t.IsFolded })
@@ -168,7 +168,7 @@ func (p *page) lastLines(c *words.ReportCase) []line {
 
 // isFreeMessage reports whether an act is a message in its author's own words. Of our statements, a
 // table quotes only those.
-func isFreeMessage(c *words.ReportCase, a act) bool {
+func isFreeMessage(c *board.ReportCase, a act) bool {
 	if a.Header.Kind != hotline.KindText || c.File == nil {
 		return false
 	}
@@ -178,12 +178,12 @@ func isFreeMessage(c *words.ReportCase, a act) bool {
 
 // answersRetractedCall finds a reply that would pass for the answer to a later call. The record
 // has it.
-func answersRetractedCall(c *words.ReportCase, a act) bool {
+func answersRetractedCall(c *board.ReportCase, a act) bool {
 	return a.answers == hotline.KindConsult && c.File.Retracted(c.File.Find(*a.Header.Re))
 }
 
 // lastLine names the addressees of a statement of ours that only some states of the case have got.
-func (p *page) lastLine(c *words.ReportCase, a act) line {
+func (p *page) lastLine(c *board.ReportCase, a act) line {
 	x := p.saying(a)
 	lead := p.PartyName(x.from)
 	if x.from == p.report.Party && len(x.to) < len(c.Parties) {
@@ -203,7 +203,7 @@ func refuses(h *hotline.Header) bool {
 // its author's words.
 func mayRefuse(a act) bool { return refuses(&a.Header) || a.answers == hotline.KindConsult }
 
-func (p *page) title(c *words.ReportCase) string {
+func (p *page) title(c *board.ReportCase) string {
 	if c.Opening == nil {
 		return p.Text("console.case-untitled")
 	}
@@ -211,7 +211,7 @@ func (p *page) title(c *words.ReportCase) string {
 }
 
 // incident names the event of a case by its newest coded facts, or returns "".
-func (p *page) incident(c *words.ReportCase) string {
+func (p *page) incident(c *board.ReportCase) string {
 	if c.File == nil {
 		return ""
 	}
@@ -222,9 +222,9 @@ func (p *page) incident(c *words.ReportCase) string {
 // number returns the number by which the report of a period refers to one of its cases, or "".
 func (p *page) number(id *hotline.CaseID) string {
 	is := func(c *words.CaseSummary) bool { return id != nil && c.ID == *id }
-	i := slices.IndexFunc(p.report.Cases, func(c words.ReportCase) bool { return is(&c.CaseSummary) })
+	i := slices.IndexFunc(p.report.Cases, func(c board.ReportCase) bool { return is(&c.CaseSummary) })
 	if i < 0 {
-		i = slices.IndexFunc(p.report.Cases, func(c words.ReportCase) bool { return slices.ContainsFunc(casesOf(&c), is) })
+		i = slices.IndexFunc(p.report.Cases, func(c board.ReportCase) bool { return slices.ContainsFunc(casesOf(&c), is) })
 	}
 	if i < 0 || p.report.Since == 0 {
 		return ""
@@ -245,7 +245,7 @@ var stateNames = map[words.CaseState]codebook.Key{words.CaseOpen: "console.case-
 	words.CaseState(casefile.Unconfirmed): "console.case-unconfirmed"}
 
 // standing returns the parties of a case, its state and its owner.
-func (p *page) standing(c *words.ReportCase) string {
+func (p *page) standing(c *board.ReportCase) string {
 	var names []string
 	for _, party := range c.Parties[:min(len(c.Parties), mostParties)] {
 		names = append(names, p.PartyName(party))
@@ -258,7 +258,7 @@ func (p *page) standing(c *words.ReportCase) string {
 }
 
 // owner names the owner of a case, if it has one.
-func (p *page) owner(c *words.ReportCase) string {
+func (p *page) owner(c *board.ReportCase) string {
 	if c.Notebook.Owner == "" {
 		return ""
 	}
@@ -294,7 +294,7 @@ func join(parts ...string) string {
 }
 
 // addressLines gives the sources and the targets of one case. It counts the sources of a flood.
-func (p *page) addressLines(c *words.ReportCase) (lines []line) {
+func (p *page) addressLines(c *board.ReportCase) (lines []line) {
 	if p.flood() == nil { // or else the table counts those of each state
 		lines = p.floodLines(c)
 	}
@@ -329,7 +329,7 @@ func (p *page) addressLines(c *words.ReportCase) (lines []line) {
 
 // floodLines counts the sources of each statement that has only a sample of them. The counts are
 // not added up, because a later round may repeat a source.
-func (p *page) floodLines(c *words.ReportCase) (lines []line) {
+func (p *page) floodLines(c *board.ReportCase) (lines []line) {
 	for _, a := range p.actsOf(c) {
 		if t := history.TrafficOf(a.Body); t.Omitted > 0 && !a.retracted {
 			count := strconv.FormatUint(uint64(len(t.Rows))+t.Omitted, 10)
@@ -341,7 +341,7 @@ func (p *page) floodLines(c *words.ReportCase) (lines []line) {
 
 // markLines says what is disputed or late in a case. The ledger adds what it knows of our own
 // missed deadlines: when the duty was done, and why it was late.
-func (p *page) markLines(c *words.ReportCase) (lines []line) {
+func (p *page) markLines(c *board.ReportCase) (lines []line) {
 	var late []desk.LateView
 	if c.Latest != nil {
 		late = c.Latest.Late

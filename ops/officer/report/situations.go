@@ -168,12 +168,12 @@ func (p *page) todoLines(keep func(*board.Text, board.Section) bool) (lines []li
 				add(line{Lead: text})
 			}
 		}
-		isLegal := func(a *words.Attack) bool {
+		isLegal := func(a *board.AttackRow) bool {
 			return a.Move.Do == string(casefile.MoveDecide) && p.legalDecisionIn(&a.First).text != ""
 		}
 		for _, x := range t.Todo {
 			switch {
-			case x.Item == nil && !slices.ContainsFunc(x.Rows, func(a *words.Attack) bool { return !isLegal(a) }):
+			case x.Item == nil && !slices.ContainsFunc(x.Rows, func(a *board.AttackRow) bool { return !isLegal(a) }):
 			case x.Item != nil && keep(t, x.Item.Section):
 				it := *x.Item
 				it.Status = 0 // add names it
@@ -215,17 +215,17 @@ func (p *page) flood() *board.Text {
 }
 
 // cardRows returns the rows of the card that a case stands for, or nil.
-func cardRows(c *words.ReportCase) []words.Attack {
+func cardRows(c *board.ReportCase) []board.AttackRow {
 	for _, a := range slices.Concat(c.Rows, c.AttackRows) {
-		if a.Card != nil {
-			return a.Card.Rows
+		if a.Flood != nil {
+			return a.Flood.Rows
 		}
 	}
 	return nil
 }
 
 // casesOf returns a case, and the others of the card that it stands for.
-func casesOf(c *words.ReportCase) []*words.CaseSummary {
+func casesOf(c *board.ReportCase) []*words.CaseSummary {
 	list := []*words.CaseSummary{&c.CaseSummary}
 	for _, a := range cardRows(c) {
 		if a.ID != c.ID {

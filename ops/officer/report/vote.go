@@ -15,7 +15,7 @@ import (
 
 // questionLines returns each question of a case with its result, and then the evidence. It does
 // not shorten the question, which may name its subject last.
-func (p *page) questionLines(c *words.ReportCase) (lines []line) {
+func (p *page) questionLines(c *board.ReportCase) (lines []line) {
 	add := func(row words.Row) { // package words has made the asker's words in it safe
 		text := words.IsolateAddresses(strings.ReplaceAll(row.Value, "\n", " · "))
 		lines = append(lines, line{Lead: codebook.Sentence(row.Name), Text: text})
@@ -49,7 +49,7 @@ func (p *page) questionLines(c *words.ReportCase) (lines []line) {
 }
 
 // evidenceLines says who has shown which evidence in a case.
-func (p *page) evidenceLines(c *words.ReportCase) (lines []line) {
+func (p *page) evidenceLines(c *board.ReportCase) (lines []line) {
 	for _, a := range p.actsOf(c) {
 		if a.Header.Kind != hotline.KindEvidence {
 			continue
@@ -64,7 +64,7 @@ func (p *page) evidenceLines(c *words.ReportCase) (lines []line) {
 }
 
 // voteLead returns the verdict on the question that has opened a case, or "".
-func (p *page) voteLead(c *words.ReportCase) string {
+func (p *page) voteLead(c *board.ReportCase) string {
 	n := slices.IndexFunc(c.Questions, func(q words.Counted) bool { return q.ID == c.ID.ID })
 	if n < 0 {
 		return ""
@@ -78,7 +78,7 @@ func (p *page) isOpen(q words.Counted) bool {
 
 // isEndedVote reports whether a case is a vote, and nothing else, that has ended. The case itself
 // stays open while any party owes an acknowledgement, but a reader would take that for the vote.
-func (p *page) isEndedVote(c *words.ReportCase) bool {
+func (p *page) isEndedVote(c *board.ReportCase) bool {
 	isOpening := func(q words.Counted) bool { return q.ID == c.ID.ID }
 	return slices.ContainsFunc(c.Questions, isOpening) && !slices.ContainsFunc(c.Questions, p.isOpen) &&
 		len(c.AttackRows) == 0 && c.State != words.CaseRetracted

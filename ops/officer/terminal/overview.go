@@ -15,12 +15,12 @@ import (
 )
 
 // CommandFunc returns the command that does a task, or "".
-type CommandFunc func(*words.Task) string
+type CommandFunc func(*board.Task) string
 
 // WriteOverview prints the status in the words and the order of the desk: what this officer must
 // do, the attacks that go on, what is disputed or late, what others must do, and last the lines and
 // the group.
-func (p *Sheet) WriteOverview(v *desk.StatusView, o *words.Overview, command CommandFunc) {
+func (p *Sheet) WriteOverview(v *desk.StatusView, o *board.Overview, command CommandFunc) {
 	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 		p.Line(p.Text("attention.act-now"))
 	}
@@ -48,7 +48,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *words.Overview, command Com
 func hasTask(it board.Item) bool { return it.Task != nil }
 
 // OpenItems returns the list of all that is open at the time of a status, for [Sheet.WriteList].
-func OpenItems(o *words.Overview, v *desk.StatusView) *board.List {
+func OpenItems(o *board.Overview, v *desk.StatusView) *board.List {
 	return board.NewList(o, v, v.Clock)
 }
 
@@ -154,7 +154,7 @@ func (p *Sheet) writeItem(it *board.Item) {
 }
 
 // WriteTasks prints tasks below a heading, or nothing if there are none.
-func (p *Sheet) WriteTasks(heading string, tasks []words.Task, v *desk.StatusView, command CommandFunc) {
+func (p *Sheet) WriteTasks(heading string, tasks []board.Task, v *desk.StatusView, command CommandFunc) {
 	if len(tasks) > 0 {
 		p.Line(heading)
 	}
@@ -165,12 +165,12 @@ func (p *Sheet) WriteTasks(heading string, tasks []words.Task, v *desk.StatusVie
 }
 
 // writeTask prints one task. told holds the parties about which advice stands above it.
-func (p *Sheet) writeTask(t *words.Task, v *desk.StatusView, command CommandFunc, told *[]hotline.Party) {
+func (p *Sheet) writeTask(t *board.Task, v *desk.StatusView, command CommandFunc, told *[]hotline.Party) {
 	f := p.Formatter()
-	head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
+	head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + board.TaskName(f, t)
 	// A step that rests is listed as ROUTINE, whatever its attack is.
 	if t.Rank == 1 || t.Business != nil && t.Item.Step == desk.StepWait {
-		head = "  " + p.Signed(t.Status) + "  " + f.TaskName(t)
+		head = "  " + p.Signed(t.Status) + "  " + board.TaskName(f, t)
 	}
 	if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
 		who := p.Text("console.not-yours")
@@ -259,7 +259,7 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 }
 
 // WriteMarked prints the cases that are disputed or late, or nothing if there are none.
-func (p *Sheet) WriteMarked(o *words.Overview, reader hotline.Party) {
+func (p *Sheet) WriteMarked(o *board.Overview, reader hotline.Party) {
 	if len(o.Marked) > 0 {
 		p.Line(p.Say("marked"))
 	}

@@ -7,12 +7,11 @@ import (
 
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/board"
-	"example.org/hotline/ops/officer/words"
 )
 
 // WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the
 // cases that were not read.
-func (p *Sheet) WriteAttacks(o *words.Overview, v *desk.StatusView, command CommandFunc) {
+func (p *Sheet) WriteAttacks(o *board.Overview, v *desk.StatusView, command CommandFunc) {
 	p.writeAttacks(board.New(OpenItems(o, v)), v, command)
 }
 
@@ -82,7 +81,7 @@ func (p *Sheet) writeCommands(t *board.Text, command CommandFunc) {
 		}
 		lines = append(lines, a.Commands...)
 		for _, it := range t.InLines {
-			if it.Task.Class != 0 && it.Task.Action != 0 && it.Task.IsToldBy([]words.Attack{*a}) {
+			if it.Task.Class != 0 && it.Task.Action != 0 && it.Task.IsToldBy([]board.AttackRow{*a}) {
 				lines = append(lines, command(it.Task))
 			}
 		}
@@ -90,7 +89,7 @@ func (p *Sheet) writeCommands(t *board.Text, command CommandFunc) {
 			switch {
 			case line == "" || slices.Contains(lines[:n], line):
 			case len(t.Rows) > 1:
-				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*words.Attack{a}))), p.command(line))
+				p.Line(indent+p.Isolate(p.Formatter().PartyNames(t.StatesIn([]*board.AttackRow{a}))), p.command(line))
 			default:
 				p.Line(indent + p.command(line))
 			}

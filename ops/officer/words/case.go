@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/history"
 )
 
@@ -44,54 +43,6 @@ type CaseSummary struct {
 	File      *casefile.File    `json:"-"` // in a list, without bodies
 	// Uncarried holds the parties to which somebody has still to carry a file of ours.
 	Uncarried []hotline.Party `json:"-"`
-}
-
-// Case is a case with its conversation and with what this officer can do in it.
-type Case struct {
-	CaseSummary
-	Conversation
-	TLP       hotline.TLP // the strictest label in the case, at least AMBER
-	Drafts    []history.Draft
-	Notebook  Notebook // our owner and internal notes
-	Questions []Counted
-	Next      []CaseAction // what the case needs from our party, the most urgent first
-	Awaited   []desk.Item  // what we wait for without a deadline
-	More      []CaseAction // what else this officer may do
-	// AttackRows holds the attacks as the lists show them, the gravest first and the ended ones
-	// last. On a trail, a row joins this case with the linked one.
-	AttackRows []Attack `json:"-"`
-	// Movers must act next. Move.Do is a [casefile.Move] in an attack, or to fulfil a "duty", or to
-	// fill in a "form".
-	Movers []hotline.Party
-	Move   CaseAction
-	// Alerts holds our alerts that are not retracted. A report follows one of them.
-	Alerts []*Entry
-	// Beginnings holds the result of [casefile.File.Beginnings]. What we add without a warning
-	// follows these.
-	Beginnings []*Entry
-	// Retractable holds our statements that can be retracted, the alerts first.
-	Retractable []*Entry
-	// Seen is the newest statement with observations or indicators, or else with facts. It may be
-	// nil.
-	Seen *Entry
-	// Addresses holds every observation, indicator and origin network that the case has ever held.
-	// AddressesCut is set if statements that may hold more could not be read.
-	Addresses    []indicators.Listing
-	AddressesCut bool
-	Linked       []LinkedCase
-	// Trail holds the linked cases that pass a request on, or whose request this one passes on.
-	// TrailTLP is the strictest label of those and this one.
-	Trail    []*casefile.File `json:"-"`
-	TrailTLP hotline.TLP
-	// Unwarned holds our duties to alert, once for each Peer that has neither an alert nor a draft of
-	// one. The protocol cannot cancel them (SPEC §6.9).
-	Unwarned []desk.DutyView
-	// Latest is the group's record of the newest statement, with the stages and the missed
-	// deadlines of the case.
-	Latest *desk.ShowView
-	// MoreDuties counts the open duties, of any case, that the group did not list. Unless it is 0,
-	// Owed and Next may be incomplete.
-	MoreDuties uint64
 }
 
 // LinkedCase is a case that an inquiry ties to another.

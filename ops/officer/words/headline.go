@@ -47,7 +47,7 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 			lead += " (" + p.Fact("state", int(f.State)) + ")"
 		}
 	default:
-		lead += cmp.Or(colons[p.Language()], ": ") + p.DescribeIncident(f, warns && slices.Contains(h.To, reader))
+		lead += p.Colon() + p.DescribeIncident(f, warns && slices.Contains(h.To, reader))
 	}
 	return codebook.Sentence(lead)
 }
@@ -141,3 +141,6 @@ func (p *Formatter) Remaining(d time.Duration) string {
 	}
 	return p.Length(d.Truncate(day))
 }
+
+// Colon returns a colon with the spaces that the reader's language puts around it.
+func (p *Formatter) Colon() string { return cmp.Or(colons[p.Language()], ": ") }

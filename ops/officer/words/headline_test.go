@@ -36,3 +36,5 @@ func TestHeadlines(t *testing.T) {
 		}
 	}
 }
+
+func inEnglish() *words.Formatter { return &words.Formatter{Book: codebook.Open(codebook.English)} }

@@ -1,10 +1,6 @@
 package words
 
-import (
-	"slices"
-
-	"example.org/hotline/hotline"
-)
+import "example.org/hotline/hotline"
 
 // A screen's label covers all that it shows. A row of a list therefore names its label, and a
 // screen about one statement marks what it takes from a stricter one.
@@ -15,18 +11,4 @@ func (p *Formatter) Labelled(label hotline.TLP, text string) string {
 		return text
 	}
 	return p.Isolate(label.String()) + "  " + text
-}
-
-// TLP returns the strictest label of what a task quotes, or 0 if its statement was not read.
-func (t *Task) TLP() (label hotline.TLP) {
-	if label = t.Quoted; t.Header != nil {
-		label = hotline.StrictestTLP(label, t.Header.TLP)
-	}
-	if t.Correction != nil {
-		label = hotline.StrictestTLP(label, t.Correction.Label())
-	}
-	for _, part := range slices.Concat(t.Parts, t.Together) {
-		label = hotline.StrictestTLP(label, part.TLP())
-	}
-	return label
 }

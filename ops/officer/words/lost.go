@@ -35,17 +35,6 @@ const (
 	CauseDraftLost desk.Cause = "draft-lost"
 )
 
-// Task returns the alarm for l. It names no case, because the nodes may have lost that too.
-func (l *Lost) Task() Task {
-	duty := desk.DutyView{Subject: l.ID, Peer: l.To[0], Status: l.Status, Precedence: l.Precedence, Opened: l.Found}
-	it := desk.Item{Cause: CauseLost, DutyRow: desk.DutyRow{Duty: duty, Count: 1}, Step: desk.StepLook, Rings: true}
-	if l.Draft {
-		it.Cause = CauseDraftLost
-	}
-	return Task{DutyView: duty, Count: 1, Item: it, Header: l.Header, Action: SendAgain,
-		Retracted: l.Retracted, Command: "hotline retry " + l.ID.Short()}
-}
-
 // maxLostNamed limits the ids in a finding.
 const maxLostNamed = 16
 

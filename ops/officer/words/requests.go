@@ -104,7 +104,7 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 		p.addLabelledRow("standing", p.Labelled(x.TLP, strings.Join(lines, "\n")))
 	}
 	for _, a := range r.Absent {
-		p.addLabelledRow("next-step", p.absenceText(a, true))
+		p.addLabelledRow("next-step", p.Absence(a, true))
 	}
 	if r.Next != nil {
 		p.addLabelledRow("next-step", p.NextActionText(r.Next))
@@ -119,4 +119,17 @@ func (p *Formatter) NextActionText(s *Step) string {
 		do = "confirm-end"
 	}
 	return p.Say("step-"+do, "party", string(s.Party))
+}
+
+// Absence says why a party cannot answer, and what works instead. weAsk is set if the request
+// is ours.
+func (p *Formatter) Absence(a casefile.Absence, weAsk bool) string {
+	party := p.PartyName(a.Party)
+	switch {
+	case a.HasLeft():
+		return p.Text("console.attack-left", "party", party)
+	case weAsk:
+		return p.Text("console.attack-lost", "party", party)
+	}
+	return p.Text("console.attack-lost-victim", "party", party)
 }

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/query"
@@ -141,7 +142,7 @@ func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sh
 		s.Warn(err)
 	}
 	s.CompareClocks(max(status.Time, s.Time())) // an idle log lags
-	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t words.Task) bool {
+	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t board.Task) bool {
 		return t.Class == hotline.DutyAcknowledge || t.Action == 0 && t.Item.Step == desk.StepTelephone
 	})
 	if p.WriteTasks(p.Text("console.needs-you"), tasks, status, CommandFor); len(tasks) > 0 {

@@ -11,10 +11,10 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/words"
 )
 
 // reportFlags are the options with which show and status write a report to print.
@@ -85,7 +85,7 @@ func writePeriodReport(ctx context.Context, s *cli.Session, since hotline.Time, 
 	return saveReport(s, r, f)
 }
 
-func saveReport(s *cli.Session, r *words.Report, f *reportFlags) error {
+func saveReport(s *cli.Session, r *board.Report, f *reportFlags) error {
 	r.Summary = f.summary
 	var page bytes.Buffer
 	if err := report.WriteUpTo(&page, r, f.upTo, s.ReaderCodebook()); err != nil {

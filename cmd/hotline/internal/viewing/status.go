@@ -139,7 +139,7 @@ func readSituations(ctx context.Context, s *cli.Session, v *desk.StatusView, end
 	period, err := s.Reader().PeriodReport(ctx, endedSince, false)
 	if err != nil {
 		s.Warn(err)
-		period = &words.Report{Since: endedSince, Incomplete: true}
+		period = &board.Report{Since: endedSince, Incomplete: true}
 	}
 	return board.NewListing(open, period)
 }
@@ -153,7 +153,7 @@ func writeWarningIfStale(ctx context.Context, p *terminal.Sheet) {
 }
 
 // readOverview reads all that is open. A part that fails only warns.
-func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *words.Overview {
+func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *board.Overview {
 	o := s.Reader().Overview(ctx, v, nil)
 	watch.AddSlowParts(ctx, s.Session, o, v)
 	for _, err := range o.Unread {
@@ -207,7 +207,7 @@ func writeWithdrawn(p *terminal.Sheet, l cases.Withdrawn) {
 }
 
 // CommandFor returns the command with which this officer does a task, or "".
-func CommandFor(t *words.Task) string {
+func CommandFor(t *board.Task) string {
 	id := t.Subject.Short()
 	switch verb := cli.TopLevelCommands[t.Form]; {
 	case t.Command != "":
@@ -216,17 +216,17 @@ func CommandFor(t *words.Task) string {
 		return "hotline ack " + id + " --case"
 	case t.Class == 0 && t.Item.Step == desk.StepWrite:
 		return "hotline show " + id
-	case t.Action == words.Acknowledge:
+	case t.Action == board.Acknowledge:
 		return "hotline ack " + id
-	case t.Action == words.AcknowledgeAll:
+	case t.Action == board.AcknowledgeAll:
 		return "hotline ack --from " + prose.OneLine(string(t.Peer))
 	case t.Outdated || t.Stalled:
 		return "hotline withdraw " + id
 	case t.Item.Cause == desk.CauseDirector:
 		return "hotline note " + id
-	case t.Action == words.Release:
+	case t.Action == board.Release:
 		return "hotline release " + id
-	case t.Action != words.FillForm:
+	case t.Action != board.FillForm:
 		return ""
 	case t.Subject.IsZero():
 		return "hotline " + cmp.Or(verb, "send "+t.Form.String())

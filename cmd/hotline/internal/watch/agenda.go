@@ -13,20 +13,20 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 )
 
 // The watch has keys for acknowledgements, releases and telephone calls. This file shows whatever
 // else is on the list of what needs a person, so that a new cause cannot be missing.
 
 // hasKey reports whether the watch shows a task by itself, with a key that does it.
-func hasKey(t words.Task) bool {
-	return t.Class == hotline.DutyAcknowledge || t.Action == words.Release && !t.Outdated ||
+func hasKey(t board.Task) bool {
+	return t.Class == hotline.DutyAcknowledge || t.Action == board.Release && !t.Outdated ||
 		t.Item.Step == desk.StepTelephone && t.Item.Rings
 }
 
@@ -56,7 +56,7 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 const slowPartsTimeout = 15 * time.Second
 
 // AddSlowParts adds to an overview the parts for which no alarm may wait, and why any is missing.
-func AddSlowParts(ctx context.Context, s *officer.Session, o *words.Overview, status *desk.StatusView) {
+func AddSlowParts(ctx context.Context, s *officer.Session, o *board.Overview, status *desk.StatusView) {
 	ctx, cancel := context.WithTimeout(ctx, slowPartsTimeout)
 	defer cancel()
 	var failed [3]error
@@ -76,11 +76,11 @@ func AddSlowParts(ctx context.Context, s *officer.Session, o *words.Overview, st
 const slowPartsPause = 2 * time.Second
 
 // slowPartsLoop reads the slow parts for each new status until ctx ends.
-func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- words.Overview) {
+func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- board.Overview) {
 	for {
 		select {
 		case status := <-w.toRead:
-			var slow words.Overview
+			var slow board.Overview
 			AddSlowParts(ctx, w.Session, &slow, status)
 			sendUnlessCanceled(ctx, results, slow)
 			timing.Sleep(ctx, slowPartsPause)
@@ -92,7 +92,7 @@ func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- words.Overview
 
 // retractedMark returns what follows the name of a statement that is retracted or corrected, or "".
 func (w *Watch) retractedMark(id hotline.ID) string {
-	a := cmp.Or(w.agenda, new(words.Agenda))
+	a := cmp.Or(w.agenda, new(board.Agenda))
 	for _, t := range slices.Concat(a.Alarms, a.Waits) {
 		switch {
 		case t.Subject != id:
@@ -108,7 +108,7 @@ func (w *Watch) retractedMark(id hotline.ID) string {
 // alarmLine names the most urgent of the alarms without a key, and its command.
 func (w *Watch) alarmLine(p *terminal.Sheet) string {
 	t := &w.alarms[0]
-	return w.statusLabel(t.Status) + " " + p.Precedence(t.Precedence) + "  " + p.Formatter().TaskName(t) + "  " +
+	return w.statusLabel(t.Status) + " " + p.Precedence(t.Precedence) + "  " + board.TaskName(p.Formatter(), t) + "  " +
 		p.Isolate(codebook.Command(p.Book, cmp.Or(w.CommandFor(t), t.Subject.Short())))
 }
 

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 )
 
 // draftStatusLine returns the line that tells the officer that a draft waits for their signature.
@@ -100,7 +100,7 @@ func (s *Screen) releaseOpenFlood(ctx context.Context) (string, error) {
 func (w *Watch) refreshDrafts() {
 	old := w.drafts
 	w.drafts = slices.DeleteFunc(slices.Clone(w.agenda.Alarms),
-		func(t words.Task) bool { return t.Action != words.Release || t.Outdated })
+		func(t board.Task) bool { return t.Action != board.Release || t.Outdated })
 	if len(w.drafts) > 0 && (len(old) == 0 || old[0].Subject != w.drafts[0].Subject) {
 		w.printDraft()
 		w.ringBell()

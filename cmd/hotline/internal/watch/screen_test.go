@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
@@ -243,18 +244,18 @@ func TestWatchListsAttacks(t *testing.T) {
 	f := casefile.New(hotline.CaseID{}, []casefile.Statement{{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XA",
 		To: []hotline.Party{"XB"}, Requests: []hotline.Request{hotline.RequestStop}, Read: true}})
 	a := f.Attacks()[0]
-	row := words.Attack{CaseSummary: words.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
+	row := board.AttackRow{CaseSummary: words.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
 		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: words.CaseAction{Do: string(a.Move)}}
-	many := slices.Repeat([]words.Attack{row}, 24)
+	many := slices.Repeat([]board.AttackRow{row}, 24)
 	for n := range many {
 		many[n].ID.ID[0] = byte(n)
 	}
-	for want, list := range map[string]words.Overview{
-		"from XB against XA":     {Attacks: []words.Attack{row}},
-		"Waiting for XB":         {Attacks: []words.Attack{row}},
+	for want, list := range map[string]board.Overview{
+		"from XB against XA":     {Attacks: []board.AttackRow{row}},
+		"Waiting for XB":         {Attacks: []board.AttackRow{row}},
 		"…  hotline status":      {Attacks: many},
 		"More attacks may go on": {UnreadCases: 1},
-		desk.ErrNoAnswer.Error(): {Agenda: words.Agenda{Unread: []error{desk.ErrNoAnswer}}},
+		desk.ErrNoAnswer.Error(): {Agenda: board.Agenda{Unread: []error{desk.ErrNoAnswer}}},
 	} {
 		w.slow = list
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {

@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
@@ -47,7 +48,7 @@ type Desk struct {
 	// The watch shares these with hotline status, release and show, so that all show the same.
 
 	// CommandFor returns the command with which this officer does a task, or "".
-	CommandFor func(*words.Task) string
+	CommandFor func(*board.Task) string
 	// WriteRelease prints the drafts of an act for their releaser, with their review.
 	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *review.Review)
 	// WriteTable prints the drafts that ask many states at once.
@@ -67,10 +68,10 @@ type Watch struct {
 	open   []desk.DutyView  // for each element of rows, its first duty to acknowledge
 	rows   []desk.DutyRow   // statements awaiting our acknowledgement, most urgent first
 	count  uint64           // total number of statements awaiting our acknowledgement
-	drafts []words.Task     // drafts awaiting this officer's signature, most urgent first
-	agenda *words.Agenda    // all tasks, kept so that their statements are read only once
+	drafts []board.Task     // drafts awaiting this officer's signature, most urgent first
+	agenda *board.Agenda    // all tasks, kept so that their statements are read only once
 	status *desk.StatusView // the source of agenda
-	alarms []words.Task     // what else rings for this officer, such as a call for the director
+	alarms []board.Task     // what else rings for this officer, such as a call for the director
 	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
 	// marked and markedCut are read with agenda.
@@ -78,7 +79,7 @@ type Watch struct {
 	markedCut bool
 	// slow holds the parts of the screen's list that slowPartsLoop reads for the newest status in
 	// toRead.
-	slow   words.Overview
+	slow   board.Overview
 	toRead chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
@@ -119,7 +120,7 @@ func (w *Watch) Run(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	var keys <-chan string
-	slow := make(chan words.Overview)
+	slow := make(chan board.Overview)
 	if w.screen != nil {
 		wg.Go(func() { w.slowPartsLoop(ctx, slow) })
 		keys = w.screen.keys

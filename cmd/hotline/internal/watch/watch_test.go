@@ -17,9 +17,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/desktest"
 )
 
@@ -28,7 +28,7 @@ func newWatch(s *officer.Session, l codebook.Language) *Watch {
 	book := codebook.Open(l)
 	return New(Desk{Session: s, Out: new(strings.Builder), Err: io.Discard, Book: book,
 		NewSheet:   func(w io.Writer) *terminal.Sheet { return terminal.NewSheet(w, book) },
-		CommandFor: func(*words.Task) string { return "" },
+		CommandFor: func(*board.Task) string { return "" },
 		CaseStages: func(_ context.Context, c *desk.CaseView) *desk.CaseView { return c },
 		AddNumbers: func(context.Context, *card.PhoneBook, *desk.StatusView) error { return nil }})
 }

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
@@ -107,7 +108,7 @@ func (d *deed) note(peer hotline.Party, subject string, err error) {
 	}
 }
 
-func (d *deed) acknowledge(ctx context.Context, t *words.Task) (*screen, error) {
+func (d *deed) acknowledge(ctx context.Context, t *board.Task) (*screen, error) {
 	next := &screen{notice: say("mobile.acknowledged"), done: t, statements: d.statements, call: []hotline.Party{d.peer}}
 	var overtaken error
 	for _, st := range d.statements {

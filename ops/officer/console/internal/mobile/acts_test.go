@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/board"
 )
 
 // passkey answers challenges for the site of a bed.
@@ -44,7 +44,7 @@ func TestButtonNeedsItsOwnPasskey(t *testing.T) {
 	own, first := newPasskey("own")
 	other, second := newPasskey("other")
 	b.must(b.site.telephones.write(&List{Telephones: []Telephone{first, second}}))
-	b.desk.board.Rings = []words.Task{b.draftInquiry()}
+	b.desk.board.Rings = []board.Task{b.draftInquiry()}
 	opened, err := b.site.open(t.Context(), own.answer("", b.site.access.newChallenge()))
 	b.must(err)
 	button := func() string { return b.site.access.findVisit(opened.Token).screen.offers[0].challenge }

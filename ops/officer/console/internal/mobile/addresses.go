@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/words"
 )
@@ -47,7 +48,7 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 	// Advice to keep an address blocked would tell that a stricter attack lists it. So such attacks
 	// are not compared, and the advice says that some were not.
 	others := cases.OtherAttacks(c.ID, c.Status, state.Attacks)
-	compared := slices.DeleteFunc(slices.Clone(others), func(x words.Attack) bool {
+	compared := slices.DeleteFunc(slices.Clone(others), func(x board.AttackRow) bool {
 		return !s.mayShow(x.TLP) || x.Listings != nil && slices.ContainsFunc(x.Listings.Addresses(), isAbove)
 	})
 	a.others = cases.ElsewhereOf(c.ID, c.Status, a.listings, compared, state.UnreadCases)

@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/words"
 )
 
 const (
@@ -22,11 +22,11 @@ const (
 
 // acknowledged is what an officer has acknowledged lately.
 type acknowledged struct {
-	tasks []words.Task // the newest first; Opened is the time of the acknowledgement
+	tasks []board.Task // the newest first; Opened is the time of the acknowledgement
 	more  string       // how many others there are, or ""
 }
 
-func keyOfAcknowledged(t *words.Task) string { return againScreen + "-" + t.Subject.String() }
+func keyOfAcknowledged(t *board.Task) string { return againScreen + "-" + t.Subject.String() }
 
 // newAgainScreen lists the newest statements that this officer has acknowledged, also at a desk.
 func newAgainScreen(ctx context.Context, state *State) *screen {
@@ -39,7 +39,7 @@ func newAgainScreen(ctx context.Context, state *State) *screen {
 	a, more := new(acknowledged), 0
 	for _, ack := range acks {
 		switch {
-		case slices.ContainsFunc(a.tasks, func(t words.Task) bool { return slices.Contains(state.subjectsOf(&t), *ack.Re) }):
+		case slices.ContainsFunc(a.tasks, func(t board.Task) bool { return slices.Contains(state.subjectsOf(&t), *ack.Re) }):
 		case len(a.tasks) == maxShown:
 			more++
 		default:
@@ -91,7 +91,7 @@ func (s *State) recentAcknowledgements(ctx context.Context) (own []desk.InboxIte
 
 // readAcknowledged returns the task that an acknowledgement has ended. For a part of a correction
 // that is the whole correction, since one part would mislead without the others.
-func (s *State) readAcknowledged(ctx context.Context, ack *desk.InboxItem) (*words.Task, error) {
+func (s *State) readAcknowledged(ctx context.Context, ack *desk.InboxItem) (*board.Task, error) {
 	id := *ack.Re
 	var correction *casefile.Correction
 	if ack.Case != nil {
@@ -105,11 +105,11 @@ func (s *State) readAcknowledged(ctx context.Context, ack *desk.InboxItem) (*wor
 			}
 		}
 	}
-	t := &words.Task{Count: 1, Correction: correction}
+	t := &board.Task{Count: 1, Correction: correction}
 	if correction != nil {
 		id = correction.Main.ID
 		for _, part := range correction.Parts() {
-			t.Parts = append(t.Parts, words.Task{DutyView: desk.DutyView{Subject: part.ID}})
+			t.Parts = append(t.Parts, board.Task{DutyView: desk.DutyView{Subject: part.ID}})
 		}
 	}
 	_, st, body, err := s.Reader().Read(ctx, id.String())
@@ -125,7 +125,7 @@ func (s *State) readAcknowledged(ctx context.Context, ack *desk.InboxItem) (*wor
 
 // find returns the task with a key, or nil. a may be nil. A telephone can read again only what it
 // has just listed, so a thief cannot ask for an older statement by its id.
-func (a *acknowledged) find(key string) *words.Task {
+func (a *acknowledged) find(key string) *board.Task {
 	if a == nil {
 		return nil
 	}

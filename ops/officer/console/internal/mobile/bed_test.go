@@ -103,7 +103,7 @@ func (b *bed) call() *call {
 // rows returns what words the rows of a call.
 func (b *bed) rows() *rowWriter { return &rowWriter{Site: b.site, call: b.call(), format: english()} }
 
-func (b *bed) open(t words.Task) *screen { return b.site.newTaskScreen(b.Context(), b.call(), &t) }
+func (b *bed) open(t board.Task) *screen { return b.site.newTaskScreen(b.Context(), b.call(), &t) }
 
 // html returns all that the telephone receives of a screen.
 func (b *bed) html(x *screen) string {
@@ -141,7 +141,7 @@ func (b *bed) receive(label hotline.TLP, text string, options ...hotlinetest.Opt
 }
 
 // draft has XA-O1 sign a statement that then waits for XA-R1.
-func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest.Option) words.Task {
+func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest.Option) board.Task {
 	b.Helper()
 	h := b.XA.Header(kind, bedTime, slices.Insert(options, 0, hotlinetest.To("XB"))...)
 	h.Authors = []keys.ID{b.XA.Officer("O1").Public().ID(), b.XA.Officer("R1").Public().ID()}
@@ -153,26 +153,26 @@ func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest
 	blind, plain, err := st.OpenSealed(b.XA.Sealing)
 	b.must(err)
 	b.node.drafts = append(b.node.drafts, &desk.DraftView{ID: st.ID, Raw: raw, Since: bedTime, Body: plain, Blind: blind[:]})
-	return words.Task{DutyView: desk.DutyView{Subject: st.ID}, Header: &h, Action: words.Release, Signer: "XA-R1"}
+	return board.Task{DutyView: desk.DutyView{Subject: st.ID}, Header: &h, Action: board.Release, Signer: "XA-R1"}
 }
 
 func labelled(label hotline.TLP) hotlinetest.Option { return func(h *hotline.Header) { h.TLP = label } }
 
 // alarm returns the task to acknowledge a statement of XB.
-func alarm(subject hotline.ID) words.Task {
-	return words.Task{Action: words.Acknowledge, Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAcknowledge,
+func alarm(subject hotline.ID) board.Task {
+	return board.Task{Action: board.Acknowledge, Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAcknowledge,
 		Subject: subject, Peer: "XB", Status: hotline.Actual, Precedence: hotline.Immediate}}
 }
 
 // about returns a task with the header of its subject, as a desk has it once it has read that.
-func about(st *hotline.Statement, task func(hotline.ID) words.Task) words.Task {
+func about(st *hotline.Statement, task func(hotline.ID) board.Task) board.Task {
 	t := task(st.ID)
 	t.Header = &st.Header
 	return t
 }
 
 // owedEntries returns an entry that this officer owes for each task.
-func owedEntries(tasks ...words.Task) (entries []entry) {
+func owedEntries(tasks ...board.Task) (entries []entry) {
 	for _, t := range tasks {
 		entries = append(entries, entry{Item: board.Item{Task: &t}, heading: owed})
 	}
@@ -180,11 +180,11 @@ func owedEntries(tasks ...words.Task) (entries []entry) {
 }
 
 // unanswered returns the task to telephone XB, which has not acknowledged a statement in time.
-func unanswered(subject hotline.ID) words.Task {
+func unanswered(subject hotline.ID) board.Task {
 	t := alarm(subject)
 	t.Class = hotline.DutyAwait
 	t.Overdue = true
-	t.Action = words.Telephone
+	t.Action = board.Telephone
 	t.Item.Cause = desk.CauseDuty
 	return t
 }
@@ -224,7 +224,7 @@ func (*fakeDesk) Escape(html string, _ codebook.Language) string { return html }
 func (d *fakeDesk) Acted(context.Context, ...*words.Sent)        { d.board.Rings = nil }
 func (*fakeDesk) Changed()                                       {}
 
-func (*fakeDesk) Card(_ *codebook.Book, t *words.Task) Card {
+func (*fakeDesk) Card(_ *codebook.Book, t *board.Task) Card {
 	return Card{Heading: cardWords, Trouble: "the trouble", Unhurried: t.Class == hotline.DutyFinal}
 }
 

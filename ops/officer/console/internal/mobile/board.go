@@ -13,7 +13,7 @@ import (
 
 // Board is what Now lists under one convention, in its order.
 type Board struct {
-	Rings       []words.Task
+	Rings       []board.Task
 	Attacks     []*board.Situation
 	More        uint64   // duties that the group did not list
 	UnreadCases int      // in which more attacks may go on
@@ -70,7 +70,7 @@ func (b *Board) AddItems(l *board.List, status *session.CachedStatus) {
 func lineItems(status *desk.StatusView) (items []board.Item) {
 	for _, x := range words.AttentionFromStatus(status).Items {
 		if history.WhoOwes(x.Duty.Class) == history.OnTheLine && x.Duty.Overdue {
-			t := &words.Task{DutyView: x.Duty, Count: x.Count, Late: x.Overdue, Item: x}
+			t := &board.Task{DutyView: x.Duty, Count: x.Count, Late: x.Overdue, Item: x}
 			items = append(items, board.Item{Kind: board.TaskItem, Section: board.WaitingSection, Task: t})
 		}
 	}
@@ -122,7 +122,7 @@ func headingOfNotice(e *entry, officer string) heading {
 
 // hasBegun reports whether the ladder has begun to page for a duty of our party. Its later rungs
 // may page anybody.
-func hasBegun(l *hotline.Ladder, t *words.Task, now hotline.Time) bool {
+func hasBegun(l *hotline.Ladder, t *board.Task, now hotline.Time) bool {
 	if l == nil || len(l.Owing) == 0 || t.Deadline == 0 || !t.Class.Owned() && t.Signer == "" {
 		return false
 	}
@@ -135,7 +135,7 @@ func (b *Board) under(h heading) []entry {
 }
 
 // tasks returns all tasks, those that ring first.
-func (b *Board) tasks() []words.Task {
+func (b *Board) tasks() []board.Task {
 	list := slices.Clone(b.Rings)
 	for _, e := range b.entries {
 		if e.Task != nil {
@@ -149,7 +149,7 @@ func (b *Board) tasks() []words.Task {
 func (b *Board) isComplete() bool { return !b.Incomplete && b.More == 0 && b.UnreadCases == 0 }
 
 // findTask returns the task with a key, or nil.
-func (b *Board) findTask(key string) *words.Task {
+func (b *Board) findTask(key string) *board.Task {
 	for _, t := range b.tasks() {
 		if keyOf(&t) == key {
 			return &t
@@ -159,7 +159,7 @@ func (b *Board) findTask(key string) *words.Task {
 }
 
 // findAttack returns the row with a key and its situation, or nil.
-func (b *Board) findAttack(key string) (*words.Attack, *board.Situation) {
+func (b *Board) findAttack(key string) (*board.AttackRow, *board.Situation) {
 	for _, s := range b.Attacks {
 		for _, a := range s.Rows {
 			if keyOfAttack(a) == key {

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
@@ -22,7 +23,7 @@ type Desk interface {
 	// Board returns what the desk's Now lists.
 	Board(*codebook.Book) Board
 	// Card words a task as Now does.
-	Card(*codebook.Book, *words.Task) Card
+	Card(*codebook.Book, *board.Task) Card
 	// LayOut arranges a statement as the desk does before an acknowledgement.
 	LayOut(*codebook.Book, *hotline.Statement, hotline.Body) Reading
 	// Review arranges a draft as the desk does before its release.

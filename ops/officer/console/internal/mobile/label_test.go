@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/board"
 )
 
 const sealedWords = "words of the statement"
@@ -21,7 +21,7 @@ func TestLabelLimitsWhatATelephoneShows(t *testing.T) {
 	for n, label := range strictestFirst {
 		st := b.receive(label, sealedWords)
 		task := about(st, alarm)
-		b.desk.board.Rings = []words.Task{task}
+		b.desk.board.Rings = []board.Task{task}
 		for _, limit := range strictestFirst {
 			b.site.config.label = limit
 			shown := slices.Contains(strictestFirst[:n+1], limit)

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
@@ -46,7 +47,7 @@ func (s *Site) ForbidRelease(id string) error {
 
 // newDraftScreen shows a draft whole with the button that releases it, or else says why that needs
 // a desk. No other function decides whether a telephone may release.
-func (s *Site) newDraftScreen(ctx context.Context, c *call, t *words.Task) *screen {
+func (s *Site) newDraftScreen(ctx context.Context, c *call, t *board.Task) *screen {
 	atDesk := func(why sentence) *screen {
 		return &screen{task: t, needsDesk: why}
 	}

@@ -8,17 +8,17 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/review"
-	"example.org/hotline/ops/officer/words"
 )
 
 const draftWords = "words of the draft"
 
-func (b *bed) draftInquiry(options ...hotlinetest.Option) words.Task {
+func (b *bed) draftInquiry(options ...hotlinetest.Option) board.Task {
 	return b.draft(hotline.KindInquiry, &hotline.Inquiry{Language: "en", Questions: []string{"What do you see?"}}, options...)
 }
 
-func (b *bed) draftEvidence(file *hotline.File, options ...hotlinetest.Option) words.Task {
+func (b *bed) draftEvidence(file *hotline.File, options ...hotlinetest.Option) board.Task {
 	return b.draft(hotline.KindEvidence, &hotline.Evidence{Obtained: 1, Language: "en", Text: draftWords, File: file},
 		append(options, hotlinetest.In(someCase))...)
 }
@@ -51,27 +51,27 @@ func TestWhichDraftsATelephoneReleases(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		why    codebook.Key // "" if the telephone releases
-		change func(*bed, *words.Task)
+		change func(*bed, *board.Task)
 	}{
-		{"at the label", "", func(*bed, *words.Task) {}},
-		{"with a caution", "", func(b *bed, _ *words.Task) { b.desk.review.Cautions = []review.Caution{{Code: "repeated"}} }},
-		{"not offered", "mobile.needs-desk", func(b *bed, _ *words.Task) { b.site.config.release = false }},
-		{"not allowed", "mobile.release-not-allowed", func(b *bed, _ *words.Task) { b.must(b.site.ForbidRelease(phoneID)) }},
-		{"handover", "mobile.needs-desk", func(_ *bed, d *words.Task) { d.Header.Kind = hotline.KindHandover }},
-		{"above the label", "mobile.draft-above-label", func(b *bed, _ *words.Task) { b.site.config.label = hotline.TLPGreen }},
-		{"cautions quote RED", "mobile.draft-above-label", func(b *bed, _ *words.Task) { b.desk.review.Label = hotline.TLPRed }},
-		{"refused at a desk too", "mobile.needs-desk", func(b *bed, _ *words.Task) {
+		{"at the label", "", func(*bed, *board.Task) {}},
+		{"with a caution", "", func(b *bed, _ *board.Task) { b.desk.review.Cautions = []review.Caution{{Code: "repeated"}} }},
+		{"not offered", "mobile.needs-desk", func(b *bed, _ *board.Task) { b.site.config.release = false }},
+		{"not allowed", "mobile.release-not-allowed", func(b *bed, _ *board.Task) { b.must(b.site.ForbidRelease(phoneID)) }},
+		{"handover", "mobile.needs-desk", func(_ *bed, d *board.Task) { d.Header.Kind = hotline.KindHandover }},
+		{"above the label", "mobile.draft-above-label", func(b *bed, _ *board.Task) { b.site.config.label = hotline.TLPGreen }},
+		{"cautions quote RED", "mobile.draft-above-label", func(b *bed, _ *board.Task) { b.desk.review.Label = hotline.TLPRed }},
+		{"refused at a desk too", "mobile.needs-desk", func(b *bed, _ *board.Task) {
 			b.desk.review.Cautions = []review.Caution{{Code: "not-releasable"}}
 		}},
-		{"in parts", "mobile.draft-in-parts", func(b *bed, d *words.Task) {
+		{"in parts", "mobile.draft-in-parts", func(b *bed, d *board.Task) {
 			*d = b.draftInquiry(hotlinetest.In(someCase))
 			b.draft(hotline.KindRetract, &hotline.Note{Text: "Wrong."}, hotlinetest.In(someCase), hotlinetest.Re(hotline.ID{1}),
 				hotlinetest.Reason("mistaken"))
 		}},
-		{"with a file", "mobile.draft-has-file", func(b *bed, d *words.Task) {
+		{"with a file", "mobile.draft-has-file", func(b *bed, d *board.Task) {
 			*d = b.draftEvidence(&hotline.File{Name: "a.log", Hash: hotline.ID{1}, Size: 1, TLP: hotline.TLPAmber})
 		}},
-		{"needs consent", "mobile.draft-needs-consent", func(b *bed, _ *words.Task) { b.desk.review.Consent = []netip.Addr{phoneAddress} }},
+		{"needs consent", "mobile.draft-needs-consent", func(b *bed, _ *board.Task) { b.desk.review.Consent = []netip.Addr{phoneAddress} }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b := newBed(t, "R1")

@@ -69,8 +69,8 @@ type rowWriter struct {
 // be at least as urgent as that.
 func (w *rowWriter) alsoRings(x *screen) *taskRow {
 	for _, t := range w.board.Rings {
-		isShown := func(shown words.Task) bool { return keyOf(&shown) == keyOf(&t) }
-		if x.task == nil || !isShown(*x.task) && !slices.ContainsFunc(x.alike, isShown) && words.CompareUrgency(&t, x.task) <= 0 {
+		isShown := func(shown board.Task) bool { return keyOf(&shown) == keyOf(&t) }
+		if x.task == nil || !isShown(*x.task) && !slices.ContainsFunc(x.alike, isShown) && board.CompareUrgency(&t, x.task) <= 0 {
 			return &taskRow{marks: marks{Key: keyOf(&t), Status: t.Status, Precedence: t.Precedence}, Button: isForReading(&t)}
 		}
 	}
@@ -85,7 +85,7 @@ func (w *rowWriter) timeUntil(due hotline.Time) timeLeft {
 	return timeLeft{Left: w.format.TimeLeft(due, now), Late: due < now}
 }
 
-func (w *rowWriter) task(ctx context.Context, t *words.Task) taskRow {
+func (w *rowWriter) task(ctx context.Context, t *board.Task) taskRow {
 	f := w.format
 	part, isWhole := board.TaskUpTo(t, w.config.label)
 	r := taskRow{Card: w.desk.Card(w.book, cmp.Or(part, t)), Button: isForReading(t),
@@ -100,7 +100,7 @@ func (w *rowWriter) task(ctx context.Context, t *words.Task) taskRow {
 	}
 	if part != nil {
 		r.Label, r.Withheld = part.TLP(), !isWhole
-		r.name = f.TaskName(t)
+		r.name = board.TaskName(f, t)
 	} else {
 		r.Card = w.withoutContent(t, r.Card)
 	}
@@ -113,9 +113,9 @@ func (w *rowWriter) task(ctx context.Context, t *words.Task) taskRow {
 		r.Step = f.Text("console.not-your-seat", "seat", f.Word(codebook.Seats, t.Seat.String()))
 	case t.Class == hotline.DutyAcknowledge && t.Action == 0:
 		r.Step = f.Text("console.not-yours")
-	case t.Action == words.SendAgain:
+	case t.Action == board.SendAgain:
 		r.Step = f.Text("mobile.task-at-desk", "task", f.Text("attention.resend"))
-	case t.Action == words.FillForm && part != nil:
+	case t.Action == board.FillForm && part != nil:
 		r.Step = f.Text("mobile.task-at-desk", "task", r.name)
 	case awaitsPeer(t) && r.Trouble == "":
 		r.Step = r.name
@@ -124,7 +124,7 @@ func (w *rowWriter) task(ctx context.Context, t *words.Task) taskRow {
 }
 
 // addTitle adds the title of the case to which the duty director is called.
-func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *words.Task) {
+func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *board.Task) {
 	switch source := w.state.ReadCaseTitleSource(ctx, &hotline.Header{Kind: hotline.KindText, Case: t.Case}); {
 	case source == nil:
 	case w.mayShow(source.Label()):
@@ -136,7 +136,7 @@ func (w *rowWriter) addTitle(ctx context.Context, r *taskRow, t *words.Task) {
 }
 
 // acknowledged returns the row of something that can be read again.
-func (w *rowWriter) acknowledged(ctx context.Context, t *words.Task) taskRow {
+func (w *rowWriter) acknowledged(ctx context.Context, t *board.Task) taskRow {
 	r := w.task(ctx, t)
 	r.Key, r.Button, r.Step = keyOfAcknowledged(t), true, ""
 	r.When = w.format.Text("mobile.again-at", "time", words.Minute(t.Opened))
@@ -147,7 +147,7 @@ func (w *rowWriter) acknowledged(ctx context.Context, t *words.Task) taskRow {
 }
 
 // withoutContent returns the card of a task that is above the label.
-func (w *rowWriter) withoutContent(t *words.Task, whole Card) Card {
+func (w *rowWriter) withoutContent(t *board.Task, whole Card) Card {
 	f, trouble := w.format, whole.Trouble
 	switch {
 	case t.Item.Cause == desk.CauseDirector:
@@ -157,7 +157,7 @@ func (w *rowWriter) withoutContent(t *words.Task, whole Card) Card {
 		return Card{Heading: trouble, Advice: f.Advice(&t.Item)}
 	case t.Class == hotline.DutyAcknowledge:
 		return Card{Heading: f.Text("mobile.waits", "party", f.PartyName(t.Peer)), Advice: f.Advice(&t.Item)}
-	case t.Action == words.Release:
+	case t.Action == board.Release:
 		return Card{Heading: f.Text("console.draft-for-you", "precedence", f.Precedence(t.Precedence))}
 	case t.Peer != "":
 		return Card{Heading: f.Text("mobile.at-desk-with", "party", f.PartyName(t.Peer))}
@@ -167,7 +167,7 @@ func (w *rowWriter) withoutContent(t *words.Task, whole Card) Card {
 
 func (w *rowWriter) attack(ctx context.Context, s *board.Situation) attackRow {
 	r := attackRow{marks: marks{Status: s.Status, Precedence: s.Precedence}}
-	var withheld []*words.Attack
+	var withheld []*board.AttackRow
 	for _, a := range s.Rows {
 		if a.First.GoesOn() || a.Movers != nil {
 			r.States = append(r.States, stateLink{keyOfAttack(a), w.format.PartyName(otherParty(a, w.state.Party()))})
@@ -205,7 +205,7 @@ func (r attackRow) shows(e entry) bool {
 }
 
 // otherParty returns the state with which a party deals in an attack.
-func otherParty(a *words.Attack, self hotline.Party) hotline.Party {
+func otherParty(a *board.AttackRow, self hotline.Party) hotline.Party {
 	if a.First.Other == self {
 		return a.First.Victim
 	}

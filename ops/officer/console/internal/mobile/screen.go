@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/words"
@@ -33,16 +34,16 @@ type screen struct {
 	failure error    // why it has not happened, or nil
 
 	// At most one of these says what the screen is about.
-	task      *words.Task
+	task      *board.Task
 	attack    string // its key; the screen shows it as it stands now
 	isTrial   bool
 	isNumbers bool
-	done      *words.Task // that the officer has just acknowledged
+	done      *board.Task // that the officer has just acknowledged
 
 	// again is set on the list of what can be read again, and with a task from that list.
 	again *acknowledged
 
-	alike      []words.Task // that the button for task ends too
+	alike      []board.Task // that the button for task ends too
 	statements []statement
 	missing    int // statements that belong on the screen, and are not
 	addresses  *caseAddresses
@@ -72,30 +73,30 @@ func explain(err error) sentence {
 }
 
 // keyOf names a task in the calls of the page.
-func keyOf(t *words.Task) string {
+func keyOf(t *board.Task) string {
 	return fmt.Sprintf("%s-%s-%d-%d-%s", t.Subject, t.Peer, t.Class, t.Seat, t.Item.Cause)
 }
 
-func keyOfAttack(a *words.Attack) string {
+func keyOfAttack(a *board.AttackRow) string {
 	return fmt.Sprintf("attack-%s-%s-%s", a.ID.ID, a.First.Victim, a.First.Other)
 }
 
 // isAcknowledgement reports whether this officer can acknowledge what a task is about.
-func isAcknowledgement(t *words.Task) bool {
+func isAcknowledgement(t *board.Task) bool {
 	return t.Class == hotline.DutyAcknowledge && t.Action != 0
 }
 
 // isForReading reports whether the screen of a task has more than its card: the button that ends
 // it, or the attack to which the director is called.
-func isForReading(t *words.Task) bool {
-	return isAcknowledgement(t) || t.Action == words.Telephone || t.Action == words.Release || t.Item.Cause == desk.CauseDirector
+func isForReading(t *board.Task) bool {
+	return isAcknowledgement(t) || t.Action == board.Telephone || t.Action == board.Release || t.Item.Cause == desk.CauseDirector
 }
 
 // firstScreen saves the officer a tap: it is that of an alarm which a telephone can answer, if none
 // is more urgent.
 func (s *Site) firstScreen(ctx context.Context, c *call) *screen {
 	for _, t := range c.board.Rings {
-		if isForReading(&t) && words.CompareUrgency(&t, &c.board.Rings[0]) <= 0 {
+		if isForReading(&t) && board.CompareUrgency(&t, &c.board.Rings[0]) <= 0 {
 			return s.newTaskScreen(ctx, c, &t)
 		}
 	}
@@ -164,7 +165,7 @@ func (s *State) ourAcknowledgements() []desk.DutyView {
 }
 
 // newEndedScreen returns the list, and names the colleague who has acknowledged. t may be nil.
-func newEndedScreen(ctx context.Context, state *State, t *words.Task) *screen {
+func newEndedScreen(ctx context.Context, state *State, t *board.Task) *screen {
 	if t != nil && t.Class == hotline.DutyAcknowledge {
 		unnamed := hotline.Refuse(hotline.CodeNotOwed, "acknowledged already")
 		if named := state.Reader().NameWhoHasIt(ctx, t.Subject, t.Case, unnamed); named != unnamed {
@@ -180,7 +181,7 @@ var attackKinds = []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, 
 
 // newAttackScreen has the numbers of the states in an attack, the call for the director, and the
 // statements that give its addresses, the newest first.
-func (s *Site) newAttackScreen(ctx context.Context, state *State, a *words.Attack) *screen {
+func (s *Site) newAttackScreen(ctx context.Context, state *State, a *board.AttackRow) *screen {
 	x := &screen{attack: keyOfAttack(a), call: otherParties(a, state.Party())}
 	other := otherParty(a, state.Party())
 	x.offerDirector(state, offer{peer: other, subject: a.First.Last.ID, in: &a.ID, status: a.Status})
@@ -204,7 +205,7 @@ func (s *Site) newAttackScreen(ctx context.Context, state *State, a *words.Attac
 }
 
 // otherParties returns the states that take part in an attack, without ours.
-func otherParties(a *words.Attack, self hotline.Party) []hotline.Party {
+func otherParties(a *board.AttackRow, self hotline.Party) []hotline.Party {
 	all := slices.Concat([]hotline.Party{a.First.Other}, a.Victims, a.Movers, a.Reporters)
 	return slices.DeleteFunc(all, func(p hotline.Party) bool { return p == self })
 }
@@ -217,7 +218,7 @@ func (x *screen) offerDirector(state *State, o offer) {
 	}
 }
 
-func (s *Site) newTaskScreen(ctx context.Context, c *call, t *words.Task) *screen {
+func (s *Site) newTaskScreen(ctx context.Context, c *call, t *board.Task) *screen {
 	state := &c.state
 	if !state.hasGroup() {
 		return new(screen) // It says so, and has the numbers.
@@ -227,7 +228,7 @@ func (s *Site) newTaskScreen(ctx context.Context, c *call, t *words.Task) *scree
 	switch {
 	case isAcknowledgement(t):
 		return s.newStatementScreen(ctx, state, t)
-	case t.Action == words.Release:
+	case t.Action == board.Release:
 		return s.newDraftScreen(ctx, c, t)
 	case asksForCall(t):
 		return s.newCallScreen(ctx, c, t)
@@ -249,7 +250,7 @@ func (s *Site) newTaskScreen(ctx context.Context, c *call, t *words.Task) *scree
 }
 
 // newDirectorScreen has the attack to which the director is called, with the numbers of its states.
-func newDirectorScreen(c *call, t *words.Task) *screen {
+func newDirectorScreen(c *call, t *board.Task) *screen {
 	x := &screen{task: t, needsDesk: say("mobile.director-at-desk")}
 	if s := c.board.attackIn(t.Case); s != nil {
 		x.call = otherParties(s.Rows[0], c.state.Party())
@@ -259,7 +260,7 @@ func newDirectorScreen(c *call, t *words.Task) *screen {
 
 // newCallScreen has all about which a state must be telephoned, because one "I have telephoned"
 // ends the reminders for all of it.
-func (s *Site) newCallScreen(ctx context.Context, c *call, t *words.Task) *screen {
+func (s *Site) newCallScreen(ctx context.Context, c *call, t *board.Task) *screen {
 	x := &screen{task: t, call: []hotline.Party{t.Peer}}
 	for _, other := range c.board.tasks() {
 		if asksForCall(&other) && other.Item.TakenBy == "" && other.Peer == t.Peer && keyOf(&other) != keyOf(t) {
@@ -267,7 +268,7 @@ func (s *Site) newCallScreen(ctx context.Context, c *call, t *words.Task) *scree
 		}
 	}
 	var ids []hotline.ID
-	for _, row := range append([]words.Task{*t}, x.alike...) {
+	for _, row := range append([]board.Task{*t}, x.alike...) {
 		ids = appendNew(ids, row.Subject)
 		for _, d := range c.state.Status.Duties {
 			if row.Count > 1 && d.Overdue && d.Class == row.Class && d.Peer == row.Peer && d.Status == row.Status &&
@@ -292,7 +293,7 @@ func appendNew(ids []hotline.ID, id hotline.ID) []hotline.ID {
 
 // newStatementScreen has the statements of a task to acknowledge, and the button if they wait for
 // this officer.
-func (s *Site) newStatementScreen(ctx context.Context, state *State, t *words.Task) *screen {
+func (s *Site) newStatementScreen(ctx context.Context, state *State, t *board.Task) *screen {
 	x := &screen{task: t}
 	// One part of a correction would mislead without the others.
 	isWithheld := t.Correction != nil && !s.mayShow(t.TLP())
@@ -365,7 +366,7 @@ func isNotOwed(err error) bool {
 
 // subjectsOf returns the statements that an alarm stands for: one, the parts of a correction, or
 // the first few of a folded row.
-func (s *State) subjectsOf(t *words.Task) (ids []hotline.ID) {
+func (s *State) subjectsOf(t *board.Task) (ids []hotline.ID) {
 	for _, part := range t.Parts {
 		ids = appendNew(ids, part.Subject)
 	}

@@ -23,8 +23,8 @@ func (b *bed) goTo(from *screen, key string) *screen {
 }
 
 // situationsOf returns the situations of XA in some attacks.
-func situationsOf(rows ...words.Attack) []*board.Situation {
-	return board.Of(board.NewList(new(words.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
+func situationsOf(rows ...board.AttackRow) []*board.Situation {
+	return board.Of(board.NewList(new(board.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
 }
 
 // Promise: the site opens at an alarm that it can answer, unless that would hide a more urgent one.
@@ -34,7 +34,7 @@ func TestFirstScreen(t *testing.T) {
 	colleagues.Action = 0
 	for precedence, opens := range map[hotline.Precedence]bool{hotline.Immediate: true, hotline.Flash: false} {
 		colleagues.Precedence = precedence
-		b.desk.board.Rings = []words.Task{colleagues, ours}
+		b.desk.board.Rings = []board.Task{colleagues, ours}
 		b.shows(b.site.firstScreen(t.Context(), b.call()), map[string]bool{sealedWords: opens, `id="rings"`: !opens})
 	}
 }
@@ -43,13 +43,13 @@ func TestFirstScreen(t *testing.T) {
 func TestScreenEndsWithItsTask(t *testing.T) {
 	b := newBed(t, "L1")
 	task, other := alarm(b.receive(hotline.TLPAmber, sealedWords).ID), alarm(hotline.ID{1})
-	b.desk.board.Rings = []words.Task{other, task}
+	b.desk.board.Rings = []board.Task{other, task}
 	x := b.goTo(new(screen), keyOf(&task))
 	if html := b.html(x); strings.Count(html, "TLP:AMBER") != 1 {
 		t.Errorf("want the statement, with its label once:\n%s", html)
 	}
 	for name, c := range map[string]struct {
-		rings  words.Task
+		rings  board.Task
 		status *desk.StatusView
 		stays  bool
 	}{
@@ -59,7 +59,7 @@ func TestScreenEndsWithItsTask(t *testing.T) {
 		"duties are left out":     {other, &desk.StatusView{MoreDuties: 1}, true},
 		"only another waits":      {other, &desk.StatusView{Duties: []desk.DutyView{other.DutyView}}, false},
 	} {
-		b.desk.board.Rings = []words.Task{c.rings}
+		b.desk.board.Rings = []board.Task{c.rings}
 		b.desk.state.Status = c.status
 		if next := b.goTo(x, ""); (next == x) != c.stays || says(next.notice, "mobile.ended") == c.stays {
 			t.Errorf("%s: the screen stays: %v, want %v", name, next == x, c.stays)
@@ -73,13 +73,13 @@ func TestScreenOfATaskForTheDesk(t *testing.T) {
 	b := newBed(t, "L1")
 	reply := desk.DutyView{Class: hotline.DutyReply, Case: &someCase}
 	for name, c := range map[string]struct {
-		task                words.Task
+		task                board.Task
 		needsDesk, director bool
 	}{
-		"one reply":                          {words.Task{DutyView: reply, Count: 1}, true, true},
-		"two replies":                        {words.Task{DutyView: reply, Count: 2}, true, false},
-		"the director is called":             {words.Task{DutyView: reply, Item: desk.Item{Cause: desk.CauseDirector}}, true, false},
-		"a colleague's alarm without a case": {words.Task{DutyView: desk.DutyView{Class: hotline.DutyAcknowledge}}, false, false},
+		"one reply":                          {board.Task{DutyView: reply, Count: 1}, true, true},
+		"two replies":                        {board.Task{DutyView: reply, Count: 2}, true, false},
+		"the director is called":             {board.Task{DutyView: reply, Item: desk.Item{Cause: desk.CauseDirector}}, true, false},
+		"a colleague's alarm without a case": {board.Task{DutyView: desk.DutyView{Class: hotline.DutyAcknowledge}}, false, false},
 	} {
 		if x := b.open(c.task); (x.needsDesk != nil) != c.needsDesk || x.has(callDirector) != c.director {
 			t.Errorf("%s:\n%s", name, b.html(x))
@@ -90,11 +90,11 @@ func TestScreenOfATaskForTheDesk(t *testing.T) {
 // Promise: "I have telephoned" comes with all statements whose reminders it ends, and no others.
 func TestCallScreenHasAllForOneState(t *testing.T) {
 	b := newBed(t, "L1")
-	late := func() words.Task { return unanswered(b.receive(hotline.TLPAmber, sealedWords).ID) }
+	late := func() board.Task { return unanswered(b.receive(hotline.TLPAmber, sealedWords).ID) }
 	first, second, folded, inTime, elsewhere := late(), late(), late(), late(), late()
 	inTime.Overdue = false
 	elsewhere.Peer = "XC"
-	b.desk.board = Board{Rings: []words.Task{first, elsewhere}, entries: owedEntries(second)}
+	b.desk.board = Board{Rings: []board.Task{first, elsewhere}, entries: owedEntries(second)}
 	b.desk.state.Status.Duties = []desk.DutyView{first.DutyView, folded.DutyView, inTime.DutyView, elsewhere.DutyView}
 	for count, want := range map[uint64][]hotline.ID{
 		1: {first.Subject, second.Subject},
@@ -119,7 +119,7 @@ func TestScreenOfAnAttack(t *testing.T) {
 		file := casefile.New(*h.Case, []casefile.Statement{casefile.Of(warning, bedTime, body),
 			{ID: hotline.ID{1}, Kind: hotline.KindInformation, From: "XB", To: h.To},
 			{ID: hotline.ID{2}, Kind: hotline.KindInquiry, From: "XC", To: h.To}})
-		a := words.Attack{CaseSummary: words.CaseSummary{ID: file.ID, File: file}, First: file.Attacks()[0], TLP: label,
+		a := board.AttackRow{CaseSummary: words.CaseSummary{ID: file.ID, File: file}, First: file.Attacks()[0], TLP: label,
 			Header: &h, Body: body}
 		b.desk.board.Attacks = situationsOf(a)
 		x := b.goTo(nil, keyOfAttack(&a))

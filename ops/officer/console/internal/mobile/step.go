@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/words"
 )
 
 // whatToDo returns the sentence with which a screen begins. It returns "" if the screen begins with
@@ -76,14 +75,14 @@ func (x *screen) has(kind ActKind) bool {
 }
 
 // awaitsPeer reports whether the next step of a task is another state's.
-func awaitsPeer(t *words.Task) bool {
+func awaitsPeer(t *board.Task) bool {
 	isTheirs := t.Item.Step == desk.StepWait || t.Item.TakenBy != "" || t.Class != 0 && history.WhoOwes(t.Class) != history.OwedByUs
 	return isTheirs && t.Peer != "" && t.Action == 0 && !t.ToCarry
 }
 
 // asksForCall reports whether a task is one about which an officer telephones its state, or has.
-func asksForCall(t *words.Task) bool {
-	return t.Action == words.Telephone || t.Item.Step == desk.StepTelephone || t.Item.Cause == desk.CauseRefused
+func asksForCall(t *board.Task) bool {
+	return t.Action == board.Telephone || t.Item.Step == desk.StepTelephone || t.Item.Cause == desk.CauseRefused
 }
 
 // stillToDo is what our party must do about statements that it has acknowledged.
@@ -103,7 +102,7 @@ type shownWarning struct {
 const maxStill = 3
 
 // stillToDo returns what is left to do about the statements of a task, or nil.
-func (w *rowWriter) stillToDo(ctx context.Context, t *words.Task, statements []statement) *stillToDo {
+func (w *rowWriter) stillToDo(ctx context.Context, t *board.Task, statements []statement) *stillToDo {
 	still := new(stillToDo)
 	for _, st := range statements {
 		warns := casefile.IsAlert(st.Header.Kind) || st.id == t.Subject && t.Added != nil

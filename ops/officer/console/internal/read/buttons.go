@@ -6,9 +6,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/words"
 )
 
 // button is the data of the part "button". Without a Word, it is a link to Path. With a Word,
@@ -29,7 +29,7 @@ func wordButton(i *session.Session, label, word string, to hotline.Party, about 
 }
 
 // turnButtons returns the buttons with which this officer can take our turn, the main one first.
-func turnButtons(r *web.Request, i *session.Session, row *words.Attack) (list []button) {
+func turnButtons(r *web.Request, i *session.Session, row *board.AttackRow) (list []button) {
 	a := &row.First
 	add := func(needs hotline.Kind, b button) {
 		if i.MaySignKind(needs) {
@@ -65,7 +65,7 @@ func turnButtons(r *web.Request, i *session.Session, row *words.Attack) (list []
 
 // refusalButtons returns the ways to take a refusal to somebody more senior. It returns none unless
 // we must decide what to do about one.
-func refusalButtons(r *web.Request, i *session.Session, row *words.Attack) (list []button) {
+func refusalButtons(r *web.Request, i *session.Session, row *board.AttackRow) (list []button) {
 	a := &row.First
 	if a.Move != casefile.MoveDecide || a.Victim != i.Party() {
 		return nil

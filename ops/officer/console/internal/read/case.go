@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
@@ -19,7 +20,7 @@ var caseTemplate = web.NewTemplate[*casePage]("case")
 
 // casePage is one case: how it stands, its conversation, and what is owed in it.
 type casePage struct {
-	*words.Case
+	*board.Case
 	Instrument string
 	Path       string
 	Title      string

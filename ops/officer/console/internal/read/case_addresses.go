@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -35,7 +36,7 @@ type trafficSummary struct {
 	Formats   []web.Link
 }
 
-func newTrafficSummary(r *web.Request, i *session.Session, c *words.Case) *trafficSummary {
+func newTrafficSummary(r *web.Request, i *session.Session, c *board.Case) *trafficSummary {
 	e := c.Seen
 	if e == nil {
 		if len(c.Addresses)+len(c.Beginnings) == 0 {
@@ -67,7 +68,7 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *words.Case) *traff
 }
 
 // addChanges adds the buttons Add and Correct. A party corrects only what it has listed itself.
-func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *words.Case) {
+func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *board.Case) {
 	subjects := slices.DeleteFunc(slices.Concat(c.Beginnings, c.Alerts), func(e *words.Entry) bool {
 		isReader := func(p hotline.Party) bool { return p == e.Header.From || slices.Contains(e.Header.To, p) }
 		return !slices.ContainsFunc(listeners(i, c), isReader)
@@ -86,7 +87,7 @@ func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *words
 }
 
 // addAddresses adds the listings of the case, and their text for the clipboard.
-func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *words.Case) {
+func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *board.Case) {
 	var standing hotline.Traffic
 	var lines, others []string
 	var first, last hotline.Time
@@ -140,7 +141,7 @@ func formatPeriod(first, last, now hotline.Time) string {
 
 // addFormats adds the downloads. All hold the whole case, except the abuse report: it goes to a
 // provider, on the word of one statement.
-func (s *trafficSummary) addFormats(i *session.Session, c *words.Case) {
+func (s *trafficSummary) addFormats(i *session.Session, c *board.Case) {
 	e := s.Entry
 	if i.Reader().SignatureStatus(e.Statement) != home.Verified {
 		return
@@ -164,7 +165,7 @@ func (s *trafficSummary) addFormats(i *session.Session, c *words.Case) {
 }
 
 // linksToCases returns the links to the cases that an inquiry ties to c.
-func linksToCases(r *web.Request, i *session.Session, c *words.Case) (list []web.Link) {
+func linksToCases(r *web.Request, i *session.Session, c *board.Case) (list []web.Link) {
 	for _, x := range c.Linked {
 		parties := r.Formatter().PartyNames(x.Parties)
 		label := map[string]string{"passes-on": r.Translate("linked-passes-on", "parties", parties),

@@ -6,9 +6,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/words"
 )
 
 // missedDeadline is a duty of ours that was or is overdue.
@@ -20,7 +20,7 @@ type missedDeadline struct {
 
 // missedDeadlines returns the missed deadlines of a case. The ledger takes a reason only from an
 // operator, so a late liaison explains it to the other party in a message.
-func missedDeadlines(r *web.Request, i *session.Session, c *words.Case) (list []missedDeadline) {
+func missedDeadlines(r *web.Request, i *session.Session, c *board.Case) (list []missedDeadline) {
 	if c.Latest == nil {
 		return nil
 	}

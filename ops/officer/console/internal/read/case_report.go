@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
@@ -57,7 +58,7 @@ const maxReportSubjects = 12
 
 // newReportForm returns the form to embed in the case page, of the kind that the HTTP parameter
 // "write" names, or nil.
-func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportForm, error) {
+func newReportForm(r *web.Request, i *session.Session, c *board.Case) (*reportForm, error) {
 	kind, _ := hotline.KindByName(r.FormValue("write"))
 	subjects := c.Alerts
 	if !casefile.IsReport(kind) { // a report follows an alert
@@ -140,7 +141,7 @@ func newReportForm(r *web.Request, i *session.Session, c *words.Case) (*reportFo
 
 // wrongOnTrail returns the values that we have passed on in a case, and that the victim has taken
 // back since.
-func wrongOnTrail(c *words.Case) (values []string) {
+func wrongOnTrail(c *board.Case) (values []string) {
 	for _, a := range c.Next {
 		if a.Step != nil && c.File.Find(a.About) != nil {
 			values = append(values, a.Step.Wrong...)
@@ -151,7 +152,7 @@ func wrongOnTrail(c *words.Case) (values []string) {
 
 // addCorrection adds the questions of the button Correct. What the victim of a trail has taken back
 // is ticked.
-func (f *reportForm) addCorrection(r *web.Request, g *guide.Guide, stored form.Answers, c *words.Case) {
+func (f *reportForm) addCorrection(r *web.Request, g *guide.Guide, stored form.Answers, c *board.Case) {
 	f.Title = r.Translate("seen-correct-title")
 	for _, q := range g.Questions {
 		if q.Name == schema.Observation {

@@ -21,7 +21,7 @@ import (
 
 // standing is the top of a case: how it stands, whose turn it is, and what was said last.
 type standing struct {
-	words.Standing
+	board.Standing
 	Situations []*situationRow
 	GoesOn     bool         // an attack does, so its table takes the place of the sentence
 	Since      hotline.Time // of the statement that is its source; 0 if there is none
@@ -55,17 +55,17 @@ const (
 
 // threadOfCase is a case with its statements laid out.
 type threadOfCase struct {
-	*words.Case
+	*board.Case
 	Thread *thread
 }
 
 func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing, error) {
-	s := &standing{Standing: r.Formatter().Standing(p.Case, i.Party())}
+	s := &standing{Standing: board.StandingOf(r.Formatter(), p.Case, i.Party())}
 	told := p.chooseSentence(r, i, s)
 	s.Situations = p.situations(r, i)
-	s.GoesOn = slices.ContainsFunc(p.AttackRows, func(a words.Attack) bool { return a.First.GoesOn() })
+	s.GoesOn = slices.ContainsFunc(p.AttackRows, func(a board.AttackRow) bool { return a.First.GoesOn() })
 	isInRow := func(w *casefile.Attack) bool {
-		return slices.ContainsFunc(p.AttackRows, func(a words.Attack) bool {
+		return slices.ContainsFunc(p.AttackRows, func(a board.AttackRow) bool {
 			return a.First.GoesOn() && (a.First.Other == w.Other && slices.Contains(a.Victims, w.Victim) || w.PassedOn)
 		})
 	}
@@ -101,7 +101,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 // own for all that is owed in this case, and for its votes.
 func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*situationRow) {
 	status := i.CurrentStatus()
-	l := board.NewList(new(words.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
+	l := board.NewList(new(board.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
 	if status.Status != nil {
 		l = status.OpenItems(r.Site.Now())
 	}
@@ -125,7 +125,7 @@ func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*si
 // report on the traffic, chooseSentence returns its attack.
 func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Attack) {
 	switch ending := describeCaseEnding(r, p.Case); {
-	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a words.Attack) bool { return a.First.GoesOn() }):
+	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a board.AttackRow) bool { return a.First.GoesOn() }):
 		s.Sentence, s.Class = ending, string(p.State)
 	case s.Source != nil:
 		s.Since = s.Source.Time
@@ -146,7 +146,7 @@ func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *stan
 
 // describeCaseEnding says in a sentence how a case ended. It returns "" for an open case, and for
 // one in which nothing is owed but somebody still has a move.
-func describeCaseEnding(r *web.Request, c *words.Case) string {
+func describeCaseEnding(r *web.Request, c *board.Case) string {
 	if c.State == words.CaseSettled && c.Movers != nil {
 		return ""
 	}

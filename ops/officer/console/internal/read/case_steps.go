@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/words"
@@ -29,7 +30,7 @@ type receivedWarning struct {
 }
 
 // newReceivedWarning returns nil unless an attack on us goes on, of which we were warned.
-func newReceivedWarning(r *web.Request, c *words.Case, self hotline.Party) *receivedWarning {
+func newReceivedWarning(r *web.Request, c *board.Case, self hotline.Party) *receivedWarning {
 	for _, a := range c.Attacks {
 		for _, x := range slices.Backward(a.Lists) {
 			if facts := history.FactsOf(x.Body); facts != nil && casefile.IsReport(x.Kind) && a.Victim == self && a.GoesOn() {

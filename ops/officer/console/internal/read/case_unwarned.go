@@ -5,9 +5,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/words"
 )
 
 // unwarnedParties words [words.Case.Unwarned].
@@ -17,7 +17,7 @@ type unwarnedParties struct {
 }
 
 // newUnwarnedParties returns nil if every party is warned.
-func newUnwarnedParties(r *web.Request, i *session.Session, c *words.Case) *unwarnedParties {
+func newUnwarnedParties(r *web.Request, i *session.Session, c *board.Case) *unwarnedParties {
 	u := &unwarnedParties{Follows: officer.UnwarnedNotices(r.Context(), i.Reader(), r.Formatter(), c)}
 	for n := range u.Follows {
 		u.Follows[n].Text = r.ShortenTimes(u.Follows[n].Text)
@@ -32,7 +32,7 @@ func newUnwarnedParties(r *web.Request, i *session.Session, c *words.Case) *unwa
 }
 
 // warnableParties returns the parties that can get a warning which we have sent to others.
-func warnableParties(i *session.Session, c *words.Case) (list []hotline.Party) {
+func warnableParties(i *session.Session, c *board.Case) (list []hotline.Party) {
 	if len(c.Alerts) == 0 || c.ID.Party != i.Party() || !i.MaySignKind(hotline.KindAssessment) {
 		return nil
 	}

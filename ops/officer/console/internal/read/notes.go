@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
@@ -50,7 +51,7 @@ func newNoteForm(i *session.Session, in hotline.CaseID, status hotline.Status) n
 }
 
 // newNotesPanel returns the panel of a case, or nil if this officer may not read notes.
-func newNotesPanel(r *web.Request, i *session.Session, c *words.Case) *notesPanel {
+func newNotesPanel(r *web.Request, i *session.Session, c *board.Case) *notesPanel {
 	if !i.Profile().MayKeepNotes() {
 		return nil
 	}

@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -187,7 +186,7 @@ func (n *nowPage) addAlarms(r *web.Request, alarms []session.Alarm) {
 		switch card := n.cardFor(&t, a.Flood); {
 		case card != nil:
 			card.Also.Rows = append(card.Also.Rows, newTaskRow(t))
-		case len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != words.RingChime:
+		case len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != board.RingChime:
 			if isFirst {
 				n.Next = markSuspended(r, a.In, markSelfInRungs(r, nextRungs(&a), a.In.Self.Name))
 			}
@@ -227,7 +226,7 @@ func (n *nowPage) WorstFindings() []web.Finding { return n.Findings[:min(len(n.F
 
 // cardFor returns the card that already asks us to acknowledge something in the case or the flood
 // of a statement, or nil. A FLASH never goes below a card that rings less.
-func (n *nowPage) cardFor(t *task, flood *words.AttackCard) *alarmCard {
+func (n *nowPage) cardFor(t *task, flood *board.Flood) *alarmCard {
 	for k := range n.Cards {
 		c := &n.Cards[k]
 		if flood != nil && c.flood == flood {

@@ -39,7 +39,7 @@ type alarmCard struct {
 	Notes         notesSummary // of the case to which the duty director is called
 	alarmContent
 
-	flood *words.AttackCard // set if Also holds the answers to a flood, for which the card stands
+	flood *board.Flood // set if Also holds the answers to a flood, for which the card stands
 }
 
 // alarmContent is what the statement of an alarm says.
@@ -88,7 +88,7 @@ func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alar
 }
 
 // newFloodAlarmCard returns the one card of the answers to a flood, with the first of them.
-func newFloodAlarmCard(i *session.Session, t task, flood *words.AttackCard, isFirst bool) alarmCard {
+func newFloodAlarmCard(i *session.Session, t task, flood *board.Flood, isFirst bool) alarmCard {
 	first := &flood.Rows[0]
 	c := alarmCard{task: t, IsFirst: isFirst, flood: flood, ID: fmt.Sprintf("answers-%s-%s", i.Name, t.Subject)}
 	c.Title = history.TitleOf(first.Body)
@@ -135,7 +135,7 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 		row.Act, row.Deadline = "", 0
 	}
 	if joined {
-		c.Action, c.Act = words.AcknowledgeAll, "/review/"+c.Instrument+"/"+c.Case.Key()
+		c.Action, c.Act = board.AcknowledgeAll, "/review/"+c.Instrument+"/"+c.Case.Key()
 	}
 	if joined && count > 1 {
 		c.Label = r.Translate("acknowledge-all", "count", strconv.FormatUint(count, 10))
@@ -239,7 +239,7 @@ func (c alarmCard) CSSClass() string {
 	if c.CallsDirector {
 		classes = append(classes, "director")
 	}
-	if c.AlarmSound() == words.RingFlash {
+	if c.AlarmSound() == board.RingFlash {
 		classes = append(classes, "danger")
 	} else if c.Precedence <= hotline.Immediate {
 		classes = append(classes, "next")

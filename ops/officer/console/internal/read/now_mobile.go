@@ -65,7 +65,7 @@ func addFindings(b *mobile.Board, i *session.Session, findings []web.Finding) {
 }
 
 // MobileCard returns the words that Now has for a task.
-func MobileCard(r *web.Request, i *session.Session, of *words.Task) mobile.Card {
+func MobileCard(r *web.Request, i *session.Session, of *board.Task) mobile.Card {
 	t := newTask(r, i, *of)
 	c := mobile.Card{Trouble: t.Trouble, Heading: cmp.Or(t.Trouble, t.Report, t.Headline), Words: t.Words,
 		Advice: t.Remedy, Retracted: t.Retracted, Corrected: t.Corrected,

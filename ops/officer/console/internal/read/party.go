@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/words"
@@ -43,8 +44,8 @@ func listPartyRows(i *session.Session, status *desk.StatusView) (list []partyRow
 }
 
 // businessWith returns the business between us and a party that is open now.
-func businessWith(i *session.Session, party hotline.Party) []words.Task {
-	return slices.DeleteFunc(slices.Clone(i.CurrentStatus().Business), func(t words.Task) bool {
+func businessWith(i *session.Session, party hotline.Party) []board.Task {
+	return slices.DeleteFunc(slices.Clone(i.CurrentStatus().Business), func(t board.Task) bool {
 		isOursToIt := t.Header.From == i.Party() && slices.Contains(t.Header.To, party)
 		return t.Header.From != party && !isOursToIt || t.Business.HasEnded(i.Time())
 	})

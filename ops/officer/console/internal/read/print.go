@@ -10,12 +10,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/report"
-	"example.org/hotline/ops/officer/words"
 )
 
 // printCase shows the page to print about a case.
@@ -46,7 +46,7 @@ func printShift(r *web.Request, i *session.Session) (*web.Response, error) {
 
 // pageToPrint sends a report as a document of its own. Its reader may need another language than
 // the desk's, so its links change the language of that page alone.
-func pageToPrint(r *web.Request, made *words.Report) (*web.Response, error) {
+func pageToPrint(r *web.Request, made *board.Report) (*web.Response, error) {
 	book := r.Book
 	made.Summary = r.TypedWords("summary")
 	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
@@ -72,7 +72,7 @@ func pageToPrint(r *web.Request, made *words.Report) (*web.Response, error) {
 
 // otherVersions links a report to those in other languages, with or without notes, and up to
 // another label. ceiling is 0 for the whole report.
-func otherVersions(made *words.Report, book *codebook.Book, ceiling hotline.TLP) (links []report.Link) {
+func otherVersions(made *board.Report, book *codebook.Book, ceiling hotline.TLP) (links []report.Link) {
 	version := func(l codebook.Language, notes bool, ceiling hotline.TLP) string {
 		q := url.Values{"in": {string(l)}}
 		if notes {

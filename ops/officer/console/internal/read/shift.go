@@ -182,7 +182,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	return s
 }
 
-func readWithdrawn(r *web.Request, i *session.Session, open *words.Overview, status *desk.StatusView) cases.Withdrawn {
+func readWithdrawn(r *web.Request, i *session.Session, open *board.Overview, status *desk.StatusView) cases.Withdrawn {
 	if !i.FindCases(cases.CaseFilter{}, 0).Whole { // as just after the desk has started
 		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, status, r.Formatter())
 	}
@@ -257,10 +257,10 @@ func (s *shift) isToldElsewhere(it *board.Item) bool {
 }
 
 // addDraft adds the drafts for which a task stands.
-func (s *shift) addDraft(r *web.Request, i *session.Session, t *words.Task) {
+func (s *shift) addDraft(r *web.Request, i *session.Session, t *board.Task) {
 	drafts := t.Parts
 	if drafts == nil {
-		drafts = append([]words.Task{*t}, t.Together...)
+		drafts = append([]board.Task{*t}, t.Together...)
 	}
 	for _, d := range drafts {
 		isHandover := d.Header.Kind == hotline.KindHandover
@@ -268,7 +268,7 @@ func (s *shift) addDraft(r *web.Request, i *session.Session, t *words.Task) {
 			s.quote(d.TLP())
 		}
 		s.Drafts = append(s.Drafts, shiftDraft{d.Subject, d.Status, r.Formatter().Headline(d.Header, d.Body, i.Party()), d.Signer,
-			isHandover, d.Action == words.Release})
+			isHandover, d.Action == board.Release})
 	}
 }
 
@@ -330,7 +330,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 // hasAttack reports whether a case has a row of its own among the attacks.
 func (s *shift) hasAttack(id hotline.CaseID) bool {
 	return slices.ContainsFunc(s.Attacks.Rows, func(x *situationRow) bool {
-		return slices.ContainsFunc(x.Rows, func(a *words.Attack) bool { return a.ID == id })
+		return slices.ContainsFunc(x.Rows, func(a *board.AttackRow) bool { return a.ID == id })
 	})
 }
 
@@ -350,7 +350,7 @@ func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, l
 // quoteSubject returns the first words of the one statement that a duty outside any case is about,
 // after a space, and their label. It has no title by which the next shift could know it. For other
 // tasks the words are "".
-func quoteSubject(r *web.Request, i *session.Session, t *words.Task) (string, hotline.TLP) {
+func quoteSubject(r *web.Request, i *session.Session, t *board.Task) (string, hotline.TLP) {
 	if t.Class == 0 || t.Case != nil || t.Count > 1 || t.Subject.IsZero() {
 		return "", 0
 	}
@@ -497,9 +497,9 @@ func markUnlessActual(r *web.Request, status hotline.Status, line string) string
 }
 
 // summarizeTask words a task with its urgency, its deadline, and who has telephoned about it.
-func summarizeTask(r *web.Request, t *words.Task) string {
+func summarizeTask(r *web.Request, t *board.Task) string {
 	p := r.Formatter()
-	name := p.TaskName(t)
+	name := board.TaskName(p, t)
 	if t.Count > 1 {
 		name += " ×" + strconv.FormatUint(t.Count, 10)
 	}
@@ -510,7 +510,7 @@ func summarizeTask(r *web.Request, t *words.Task) string {
 	if t.Deadline != 0 {
 		about = append(about, summarizeDeadline(r, t.Deadline))
 	}
-	if t.Action == words.SendAgain { // the successor's desk does not know it
+	if t.Action == board.SendAgain { // the successor's desk does not know it
 		about = append(about, r.KindName(t.Header.Kind), p.PartyNames(t.Header.To), r.Isolate(t.Subject.Short()))
 	}
 	if about != nil {
@@ -572,7 +572,7 @@ func summarizeSituation(r *web.Request, s *situationRow, rest *board.Text) strin
 
 // summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
-func summarizeSources(r *web.Request, a *words.Attack) string {
+func summarizeSources(r *web.Request, a *board.AttackRow) string {
 	if newest := history.NewestRound(a.File, a.First.Lists); newest != nil && history.TrafficOf(newest.Body).Omitted > 0 {
 		return "" // some of a sample would pass for all, and the table counts them
 	}

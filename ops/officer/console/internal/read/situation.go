@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
 )
 
 // situationRow is a situation with its links and buttons, for the part "situation".
@@ -61,7 +60,7 @@ type situationLayout struct {
 	r      *web.Request
 	i      *session.Session
 	writer board.Writer
-	drafts []words.Task    // and the other tasks of the agenda
+	drafts []board.Task    // and the other tasks of the agenda
 	onPage *hotline.CaseID // the case whose page shows the situations, or nil
 }
 
@@ -149,7 +148,7 @@ func (x *situationLayout) addAttack(row *situationRow) {
 // idOfAttack returns an id that stays when the gravest state changes. The browser would otherwise
 // forget what is open and ticked.
 func idOfAttack(i *session.Session, s *board.Situation) string {
-	a := slices.MinFunc(s.Rows, func(x, y *words.Attack) int {
+	a := slices.MinFunc(s.Rows, func(x, y *board.AttackRow) int {
 		return cmp.Or(cmp.Compare(x.First.Other, y.First.Other), cmp.Compare(x.First.Victim, y.First.Victim))
 	})
 	if s.IsFlood {
@@ -219,7 +218,7 @@ func (x *situationLayout) turn(s *board.Situation, todo board.Todo) todoRow {
 	own := slices.IndexFunc(todo.Rows, x.isOnPage)
 	isOnPage := own >= 0
 	open := button{Link: web.Link{Path: x.i.CaseURL(cmp.Or(append(slices.Clip(a.Untold), a.ID)...)), Label: x.r.Translate("open-case")}}
-	switch n := slices.IndexFunc(x.drafts, func(t words.Task) bool { return isTurnDraftedIn(a, &t) }); {
+	switch n := slices.IndexFunc(x.drafts, func(t board.Task) bool { return isTurnDraftedIn(a, &t) }); {
 	case isOnPage && s.IsFlood:
 		row.Buttons = refusalButtons(x.r, x.i, todo.Rows[own])
 	case len(todo.Rows) > 1 && s.IsFlood: // the ticks do it
@@ -247,12 +246,12 @@ func (x *situationLayout) turn(s *board.Situation, todo board.Todo) todoRow {
 }
 
 // isOnPage reports whether the page is that of one of a row's cases.
-func (x *situationLayout) isOnPage(a *words.Attack) bool {
+func (x *situationLayout) isOnPage(a *board.AttackRow) bool {
 	return x.onPage != nil && slices.Contains(a.Cases, *x.onPage)
 }
 
 // isTurnDraftedIn reports whether t is a draft of the statement that we must send next.
-func isTurnDraftedIn(a *words.Attack, t *words.Task) bool {
+func isTurnDraftedIn(a *board.AttackRow, t *board.Task) bool {
 	step, h := a.First.Step, t.Header
 	if t.Signer == "" || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {
 		return false
@@ -264,10 +263,10 @@ func isTurnDraftedIn(a *words.Attack, t *words.Task) bool {
 }
 
 // formOfDuty returns the button of the first duty of ours that a row stands for, or zero.
-func (x *situationLayout) formOfDuty(s *board.Situation, a *words.Attack) web.Link {
+func (x *situationLayout) formOfDuty(s *board.Situation, a *board.AttackRow) web.Link {
 	for _, it := range s.InLines {
 		t := it.Task
-		if t.Class == 0 || t.Action == 0 || it.Follows || !t.IsToldBy([]words.Attack{*a}) {
+		if t.Class == 0 || t.Action == 0 || it.Follows || !t.IsToldBy([]board.AttackRow{*a}) {
 			continue
 		}
 		if t.Class == hotline.DutyFinal && awaitsAcknowledgement(a) {
@@ -281,7 +280,7 @@ func (x *situationLayout) formOfDuty(s *board.Situation, a *words.Attack) web.Li
 }
 
 // awaitsAcknowledgement reports whether a state of the row has not acknowledged our warning.
-func awaitsAcknowledgement(a *words.Attack) bool {
+func awaitsAcknowledgement(a *board.AttackRow) bool {
 	for _, d := range a.Owed {
 		x := a.File.Find(d.Subject)
 		if (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) && x != nil && casefile.IsAlert(x.Kind) {

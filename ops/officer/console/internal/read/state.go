@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
-	"example.org/hotline/ops/officer/words"
 )
 
 var stateTemplate = web.NewTemplate[*statePage]("state")
@@ -65,7 +64,7 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	lines, list := listCases(i, cases.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
 	p.Business.ID = "business"
-	open := board.NewList(&words.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
+	open := board.NewList(&board.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
 	for _, s := range board.New(open).Situations {
 		p.Business.add(newSituationLayout(r, i, open).row(s))
 	}

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
@@ -191,7 +192,7 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 	if a := i.CurrentStatus().Agenda; a != nil {
 		for _, t := range slices.Concat(a.Alarms, a.Tasks) {
 			if t.Stalled && t.Subject == d.Statement.ID {
-				f.Stalled, f.Mine = r.Formatter().TaskName(&t)+".", false
+				f.Stalled, f.Mine = board.TaskName(r.Formatter(), &t)+".", false
 			}
 		}
 	}
@@ -224,9 +225,9 @@ func deliverySteps(r *web.Request, i *session.Session, it *desk.InboxItem) (step
 		return steps
 	}
 	i.RefreshIfSigned(r.Context())
-	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda)).Tasks {
+	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(board.Agenda)).Tasks {
 		if t.File != "" && t.Subject == it.ID {
-			steps = append(steps, deliveryStep{Party: t.Peer, Text: r.Formatter().TaskName(&t), CSSClass: "current"})
+			steps = append(steps, deliveryStep{Party: t.Peer, Text: board.TaskName(r.Formatter(), &t), CSSClass: "current"})
 		}
 	}
 	return steps

@@ -118,9 +118,9 @@ func (c caseLine) NextDebt() *debt {
 func (c caseLine) ShowsState() bool { return c.State != words.CaseSettled || c.Steps == nil }
 
 // stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
-func stepsIn(i *session.Session, id hotline.CaseID) (steps []words.Task) {
-	a := cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda))
-	for _, list := range [][]words.Task{a.Alarms, a.Tasks, a.Waits} {
+func stepsIn(i *session.Session, id hotline.CaseID) (steps []board.Task) {
+	a := cmp.Or(i.CurrentStatus().Agenda, new(board.Agenda))
+	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for n := range list {
 			if t := &list[n]; t.Case != nil && *t.Case == id {
 				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Stop {
@@ -134,7 +134,7 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []words.Task) {
 
 // openVotesIn returns the rows of a case's questions that have not closed. A vote is no duty, so
 // the case alone would look settled.
-func openVotesIn(i *session.Session, id hotline.CaseID) (votes []words.Task) {
+func openVotesIn(i *session.Session, id hotline.CaseID) (votes []board.Task) {
 	for _, t := range i.CurrentStatus().Business {
 		isOpenVote := t.Business.Count != nil && !t.Business.Closed
 		if isOpenVote && t.Case != nil && *t.Case == id {
@@ -188,7 +188,7 @@ func (c *caseLine) addSteps(r *web.Request) {
 	const most = 4
 	for _, id := range append([]hotline.CaseID{c.ID}, c.others...) {
 		for _, t := range append(stepsIn(c.in, id), openVotesIn(c.in, id)...) {
-			c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
+			c.Steps = append(c.Steps, board.TaskName(r.Formatter(), &t))
 		}
 	}
 	if c.others != nil && len(c.Steps) > most {

@@ -18,7 +18,7 @@ import (
 
 // task is a words.Task with the texts and links that Now shows for it.
 type task struct {
-	words.Task
+	board.Task
 	Instrument string
 	TLP        hotline.TLP // of all that the task quotes; 0 if its statement was not read
 	Headline   string
@@ -40,7 +40,7 @@ type task struct {
 }
 
 // newTask adds a headline, a link and a button to a task.
-func newTask(r *web.Request, i *session.Session, of words.Task) task {
+func newTask(r *web.Request, i *session.Session, of board.Task) task {
 	p, subject := r.Formatter(), i.Name+"/"+of.Subject.String()
 	t := task{Task: of, Instrument: i.Name, TLP: of.TLP(), Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
 	switch {
@@ -63,7 +63,7 @@ func newTask(r *web.Request, i *session.Session, of words.Task) task {
 		t.Folded = codebook.Sentence(r.Say("folded", "count", count, "late", late))
 	}
 	if of.Together != nil {
-		t.Folded = p.TaskName(&of)
+		t.Folded = board.TaskName(p, &of)
 	}
 	addTrouble(r, i, &t)
 	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {
@@ -85,14 +85,14 @@ func newTask(r *web.Request, i *session.Session, of words.Task) task {
 			t.Report = r.Translate("owe-reply", "party", p.PartyName(of.Peer))
 		}
 	}
-	if of.Action == words.Release && !of.Outdated && !t.IsHandover() {
+	if of.Action == board.Release && !of.Outdated && !t.IsHandover() {
 		t.Report = r.Translate("waits-for-you")
 	}
 	if of.Stop {
-		t.Report = p.TaskName(&of)
+		t.Report = board.TaskName(p, &of)
 	}
 	if of.Stalled || of.BlockedBy != "" {
-		t.Remedy = p.TaskName(&of) + "."
+		t.Remedy = board.TaskName(p, &of) + "."
 	}
 	if of.Business != nil {
 		if whom := i.WhoCanDo(&of); whom != nil { // Nobody is paged for it, so somebody must tell them.
@@ -114,21 +114,21 @@ func addButton(r *web.Request, i *session.Session, t *task) {
 		t.Act, t.Label = "/statement/"+subject, r.Translate("withdraw")
 	}
 	switch of.Action {
-	case words.Acknowledge:
+	case board.Acknowledge:
 		t.Act, t.Label = "/acknowledge/"+subject, r.Translate("acknowledge")
-	case words.AcknowledgeAll:
+	case board.AcknowledgeAll:
 		t.Act, t.Label = "/review/"+i.Name+"/"+string(of.Peer), r.Translate("review")
-	case words.Release:
+	case board.Release:
 		t.Act, t.Label = "/release/"+subject, r.Translate("release")
 		if t.IsHandover() {
 			t.Label = r.Translate("shift-take")
 		} else if t.Outdated {
-			t.Label, t.Remedy = r.Translate("withdraw"), p.TaskName(&of)+"."
+			t.Label, t.Remedy = r.Translate("withdraw"), board.TaskName(p, &of)+"."
 		}
-	case words.SendAgain:
+	case board.SendAgain:
 		t.Act, t.Label = "/lost/"+subject, r.Text("attention.resend")
 		t.Link = t.Act // no node can show it
-	case words.FillForm:
+	case board.FillForm:
 		if i.IsOnlyReleaser(of.Form, of.Status) {
 			t.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
 			break
@@ -230,12 +230,12 @@ func addTrouble(r *web.Request, i *session.Session, t *task) {
 // SignsAtOnce reports whether the card of a task shows all of the statement to acknowledge, so that
 // the signature needs no review.
 func (t task) SignsAtOnce() bool {
-	return t.Action == words.Acknowledge && t.Count == 1 && t.Correction == nil && t.Header != nil &&
+	return t.Action == board.Acknowledge && t.Count == 1 && t.Correction == nil && t.Header != nil &&
 		web.SaysOnlyEnded(t.Header, t.Body)
 }
 
 // IsLost reports whether the task is about a statement that the nodes have lost.
-func (t task) IsLost() bool { return t.Action == words.SendAgain }
+func (t task) IsLost() bool { return t.Action == board.SendAgain }
 
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
@@ -253,9 +253,9 @@ func (t task) ShowsPrecedence() bool { return board.PrecedenceOf(&t.Task) != 0 }
 func addCarrying(r *web.Request, t *task) {
 	switch p := r.Formatter(); {
 	case t.File != "":
-		t.Report, t.Remedy = p.TaskName(&t.Task), r.Translate("carry-remove")
+		t.Report, t.Remedy = board.TaskName(p, &t.Task), r.Translate("carry-remove")
 	case t.ToCarry && t.Command != "":
-		t.Report = p.TaskName(&t.Task)
+		t.Report = board.TaskName(p, &t.Task)
 		t.Remedy += " " + r.Translate("carry-command", "party", p.PartyName(t.Peer), "command", t.Command)
 	}
 }

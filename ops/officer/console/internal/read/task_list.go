@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
-	"example.org/hotline/ops/officer/words"
 )
 
 // taskList is the data of the part "tasks".
@@ -44,7 +43,7 @@ func compareTaskRows(x, y taskRow) int {
 // newNoticeRow returns the row of an item that is no task. System has the details of most.
 func newNoticeRow(r *web.Request, i *session.Session, it *board.Item) taskRow {
 	x := it.Notice
-	t := task{Task: words.Task{DutyView: x.Duty}, Instrument: i.Name, Link: "/system"}
+	t := task{Task: board.Task{DutyView: x.Duty}, Instrument: i.Name, Link: "/system"}
 	return taskRow{task: t, Title: it.Name(r.Formatter()), section: it.Section,
 		ID: fmt.Sprintf("notice-%s-%s-%s-%s-%d", i.Name, x.Cause, x.Reason, x.Duty.Subject, x.Duty.Precedence)}
 }
@@ -92,7 +91,7 @@ func describeWait(r *web.Request, t *task) string {
 	case t.Signer != "":
 		return r.Translate("wait-signature", "officer", t.Signer)
 	case t.ToCarry && t.Class == hotline.DutyAwait:
-		return r.Formatter().TaskName(&t.Task)
+		return board.TaskName(r.Formatter(), &t.Task)
 	case t.Class == hotline.DutyDeliver:
 		return r.Translate("wait-delivery", "party", party)
 	case t.Class == hotline.DutyAwait:
@@ -100,7 +99,7 @@ func describeWait(r *web.Request, t *task) string {
 	case t.Class.AwaitsReport():
 		return r.Translate("wait-party", "party", party, "kind", r.KindName(t.Class.Awaits().FulfilledBy()))
 	case t.Class == 0:
-		return r.Translate("wait-colleague", "duty", r.Formatter().TaskName(&t.Task))
+		return r.Translate("wait-colleague", "duty", board.TaskName(r.Formatter(), &t.Task))
 	}
 	return r.Translate("wait-colleague", "duty", session.DutyName(r.Formatter(), t.Class))
 }

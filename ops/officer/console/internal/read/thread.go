@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/input/reading/values"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
@@ -550,7 +551,7 @@ func readTick(r *web.Request, officers string, at hotline.Time) deliveryTick {
 }
 
 // addDrafts appends the drafts that wait for a second signature, a correction as one.
-func (t *thread) addDrafts(r *web.Request, i *session.Session, c *words.Case) {
+func (t *thread) addDrafts(r *web.Request, i *session.Session, c *board.Case) {
 	for n := range c.Drafts {
 		d := &c.Drafts[n]
 		if !slices.ContainsFunc(c.Next, func(a words.CaseAction) bool { return a.Do == "release" && a.About == d.Statement.ID }) {
@@ -569,7 +570,7 @@ func (t *thread) addDrafts(r *web.Request, i *session.Session, c *words.Case) {
 }
 
 // listeners returns the other parties of a case whose logs still take statements in it.
-func listeners(i *session.Session, c *words.Case) []hotline.Party {
+func listeners(i *session.Session, c *board.Case) []hotline.Party {
 	return slices.DeleteFunc(slices.Clone(c.Parties), func(p hotline.Party) bool {
 		hasLostIt := p == c.ID.Party && i.Profile().HasLostItsCase(c.ID, c.File.Opening().Time)
 		return p == i.Party() || hasLostIt || !i.Convention().May(p, hotline.ActSpeak)

@@ -17,9 +17,9 @@ import (
 // Alarm is a statement to acknowledge, a draft to release, a peer to telephone, or an urgent duty
 // that is overdue.
 type Alarm struct {
-	words.Task
+	board.Task
 	Section board.Section
-	Flood   *words.AttackCard // see board.Item
+	Flood   *board.Flood // see board.Item
 	In      *Session
 	turn    int // set by SortByDeadline
 }
@@ -32,11 +32,11 @@ func (a *Alarm) summarySentence(b *codebook.Book) string {
 		precedence = b.Status(a.Status) + " " + precedence
 	}
 	switch trouble := f.Trouble(&a.Item); {
-	case a.Action == words.Release:
+	case a.Action == board.Release:
 		return b.Text("console.draft-for-you", "precedence", precedence)
 	case a.Stalled:
-		return precedence + ": " + f.TaskName(&a.Task)
-	case a.Action == words.FillForm:
+		return precedence + ": " + board.TaskName(f, &a.Task)
+	case a.Action == board.FillForm:
 		return precedence + ": " + DutyName(f, a.Class)
 	case trouble != "":
 		return precedence + ": " + trouble
@@ -55,7 +55,7 @@ func (s Set) Alarms() (list []Alarm) {
 	}
 	if len(s) > 1 { // A flood under one convention must not hide a warning under another.
 		slices.SortStableFunc(list, func(a, b Alarm) int {
-			return cmp.Or(words.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.Count, b.Count),
+			return cmp.Or(board.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.Count, b.Count),
 				cmp.Compare(b.Opened, a.Opened))
 		})
 	}
@@ -86,7 +86,7 @@ func SortByDeadline(list []Alarm) []Alarm {
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Alarm) int {
-		return cmp.Or(words.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.turn, b.turn))
+		return cmp.Or(board.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.turn, b.turn))
 	})
 	return list
 }
@@ -95,12 +95,12 @@ func SortByDeadline(list []Alarm) []Alarm {
 const ShownFor = 10 * time.Minute
 
 // BellPauses holds the time between two bells in the terminal.
-var BellPauses = map[words.Ring]time.Duration{words.RingFlash: 3 * time.Second, words.RingSlow: time.Minute,
-	words.RingChime: 10 * time.Minute}
+var BellPauses = map[board.Ring]time.Duration{board.RingFlash: 3 * time.Second, board.RingSlow: time.Minute,
+	board.RingChime: 10 * time.Minute}
 
 // AlarmSoundState says whether the desk rings, and why.
 type AlarmSoundState struct {
-	Ring words.Ring
+	Ring board.Ring
 	// why the desk rings, without a statement's content, so that a locked screen may show it
 	Reason string
 	Waits  string      // a sentence that announces Urgent, also without its content
@@ -121,13 +121,13 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 		p := i.CurrentStatus()
 		for _, e := range p.Calls {
 			if i.Time()+p.Drift-e.Time < hotline.Time(ShownFor.Milliseconds()) && p.stillCalls(&e) {
-				a.Call, a.Ring = &e, words.RingSlow
+				a.Call, a.Ring = &e, board.RingSlow
 				a.Causes = append(a.Causes, fmt.Sprintf("call-%d", e.Time))
 				a.Reason = translations.Text("console.called", "office", translations.Word(codebook.Offices, e.Office))
 			}
 		}
 		if p.Lost != nil { // An unreachable group rings, because its alarms cannot arrive.
-			a.Ring, a.Reason = words.RingSlow, translations.Text("console.group-lost", "instrument", i.Name)
+			a.Ring, a.Reason = board.RingSlow, translations.Text("console.group-lost", "instrument", i.Name)
 			a.Causes = append(a.Causes, "lost-"+i.Name)
 		}
 		if p.Agenda != nil {
@@ -139,8 +139,8 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 	for _, x := range alarms {
 		a.Causes = append(a.Causes, x.Subject.String())
 		a.Spoken[x.Subject.String()] = x.summarySentence(translations)
-		a.Intrudes = a.Intrudes || x.Action != 0 || x.Stalled || x.AlarmSound() == words.RingFlash
-		if x.Action != 0 || x.AlarmSound() != words.RingChime {
+		a.Intrudes = a.Intrudes || x.Action != 0 || x.Stalled || x.AlarmSound() == board.RingFlash
+		if x.Action != 0 || x.AlarmSound() != board.RingChime {
 			a.Waiting += x.Count
 		}
 		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/flood"
@@ -182,7 +183,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 			b.Failed = append(b.Failed, err)
 		}
 	}
-	hasClosed := func(t words.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
+	hasClosed := func(t board.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
 	if !i.counted.Swap(true) || slices.ContainsFunc(p.Business, hasClosed) {
 		if err := i.readBusiness(ctx, &b, p.Status); err != nil {
 			i.counted.Store(false)
@@ -253,7 +254,7 @@ func (i *Session) fetchLineTests(ctx context.Context,
 // prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their
 // titles, because the view Now sends no request to a node. It returns nil if there are none.
 func (i *Session) prefetchCaseTitleSources(ctx context.Context,
-	tasks []words.Task) (m map[hotline.ID]*DecryptedStatement) {
+	tasks []board.Task) (m map[hotline.ID]*DecryptedStatement) {
 	var alarms []Alarm
 	for _, t := range tasks {
 		alarms = append(alarms, Alarm{Task: t})

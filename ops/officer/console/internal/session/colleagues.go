@@ -6,12 +6,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 )
 
 // WhoCanDo names the colleagues who can do a task of our party that this officer cannot do. It
 // returns nil for any other task.
-func (i *Session) WhoCanDo(t *words.Task) []string {
+func (i *Session) WhoCanDo(t *board.Task) []string {
 	var names []string
 	switch {
 	case t.Action != 0 || t.BlockedBy != "":
@@ -33,7 +34,7 @@ func (i *Session) WhoCanDo(t *words.Task) []string {
 }
 
 // whoAcknowledges returns the liaisons to whom the group turns for an acknowledgement.
-func (i *Session) whoAcknowledges(t *words.Task) []string {
+func (i *Session) whoAcknowledges(t *board.Task) []string {
 	for _, it := range words.AttentionFromStatus(i.KnownStatus()).Items {
 		if d := &it.Duty; d.Class == t.Class && d.Subject == t.Subject && d.Seat == t.Seat && it.Who != nil {
 			return it.Who
@@ -58,7 +59,7 @@ func (i *Session) ableToSign(k hotline.Kind, seat hotline.Seats) []string {
 
 // DirectorCall returns the call for the duty director that a task is about, or nil. It is also nil
 // until the console has read the notes.
-func (p *CachedStatus) DirectorCall(t *words.Task) *desk.CallView {
+func (p *CachedStatus) DirectorCall(t *board.Task) *desk.CallView {
 	if t.Item.Cause != desk.CauseDirector || t.Case == nil {
 		return nil
 	}

@@ -131,7 +131,7 @@ type CachedStatus struct {
 	At      time.Time               // when Status was current; zero before the first answer
 	Status  *desk.StatusView        // the group's status; nil before its first answer
 	Drift   hotline.Time            // how far this machine's clock is behind the group's
-	Agenda  *words.Agenda           // set whenever Status is
+	Agenda  *board.Agenda           // set whenever Status is
 	Answers []RecentAcknowledgement // the last of each officer to each party, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls    []desk.Event
@@ -145,13 +145,13 @@ type CachedStatus struct {
 // backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
 // that it cannot delay an alarm.
 type backgroundData struct {
-	Business      []words.Task
+	Business      []board.Task
 	OlderBusiness map[hotline.Party]int
-	UnsentLists   []words.UnsentList
+	UnsentLists   []board.UnsentList
 	Marked        []words.MarkedCase
 	MarkedCut     bool
 	markedSize    uint64 // of the log, in the status that gave Marked
-	Attacks       []words.Attack
+	Attacks       []board.AttackRow
 	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
 	UnreadCases int
 	AttacksRead bool
@@ -186,7 +186,7 @@ func (p *CachedStatus) NoteAttacksRead() {
 // OpenItems returns the list of all that is open at a time of this machine's clock. It sends no
 // request. The caller checks that there is a Status.
 func (p *CachedStatus) OpenItems(now time.Time) *board.List {
-	o := &words.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
+	o := &board.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
 		UnreadCases: p.UnreadCases, Business: p.Business, OlderBusiness: p.OlderBusiness, Unsent: p.UnsentLists}
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
@@ -301,7 +301,7 @@ func isAbout(page *desk.Event, row *desk.DutyRow) bool {
 
 // PagedAt returns when this officer was last paged about a task, or 0 if the console has not heard
 // of such a page. The task of a draft also stands for the duty that its release would end.
-func (p *CachedStatus) PagedAt(t *words.Task) hotline.Time {
+func (p *CachedStatus) PagedAt(t *board.Task) hotline.Time {
 	for _, e := range slices.Backward(p.Calls) {
 		isOwn := isAbout(&e, &desk.DutyRow{Duty: t.DutyView, Count: t.Count}) && e.Peer == t.Peer
 		h := t.Header
@@ -362,7 +362,7 @@ func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStandi
 	}
 	p, index := i.CurrentStatus(), i.Cases.File(*in)
 	// The index knows first of a retraction, but has no bodies.
-	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(words.Agenda)).Files[*in]}
+	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(board.Agenda)).Files[*in]}
 	for _, a := range p.Attacks {
 		others = append(others, a.File)
 	}

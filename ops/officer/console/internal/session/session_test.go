@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/words"
 )
 
 // TestOwnSeatRingsFirst: of the alarms of two conventions, the one that this officer must answer
@@ -21,7 +21,7 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 		s := &officer.Session{Settings: &home.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := New(s, func() {})
-		i.Load().cached = CachedStatus{Agenda: &words.Agenda{Alarms: []words.Task{{DutyView: d,
+		i.Load().cached = CachedStatus{Agenda: &board.Agenda{Alarms: []board.Task{{DutyView: d,
 			OtherSeat: s.Profile().OwnSeatFirstRank(&d) > 0}}}}
 		set = append(set, i)
 	}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
@@ -83,7 +84,7 @@ func (f *layout) addNavigation(r *Request, cases, hits uint64) {
 		f.Sections = append(f.Sections, s)
 	}
 	add(section{Name: "now", Path: "/", Label: r.Translate("nav-now"), Count: f.Waiting,
-		Urgent: f.Ring == words.RingFlash}, "", "board")
+		Urgent: f.Ring == board.RingFlash}, "", "board")
 	add(section{Name: "cases", Path: "/cases", Label: r.Translate("cases"), Count: cases}, "cases", "case")
 	add(section{Name: "states", Path: "/states", Label: r.Translate("nav-states")}, "states", "state")
 	if f.mayTriage {
@@ -186,7 +187,7 @@ func (f *layout) AnnouncedAlarm() *session.Alarm {
 
 // AlarmCSSClass returns the colour of the notice about the most urgent alarm.
 func (f *layout) AlarmCSSClass() string {
-	return map[words.Ring]string{words.RingFlash: "bad", words.RingSlow: "warn"}[f.Urgent.AlarmSound()]
+	return map[board.Ring]string{board.RingFlash: "bad", board.RingSlow: "warn"}[f.Urgent.AlarmSound()]
 }
 
 // PullsToNow reports whether the most urgent alarm is urgent enough for ring.js to open Now.

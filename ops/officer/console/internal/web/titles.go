@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/prose"
@@ -76,7 +77,7 @@ func (r *Request) NewSharedAttack(i *session.Session, a cases.OtherAttack) Share
 		x.Title = r.Formatter().CaseTitle(a.Header, a.Body, i.Party())
 	}
 	if !a.First.GoesOn() {
-		x.Ending = r.Formatter().AttackText(a.Attack, i.Party()).Sentence
+		x.Ending = board.TextOfRow(r.Formatter(), a.AttackRow, i.Party()).Sentence
 		x.EndedAt = a.First.Last.Time
 	}
 	return x

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/query"
-	"example.org/hotline/ops/officer/words"
 )
 
 // storeConfirmationAndRedirect stores what is about to be signed, and redirects to the web page on
@@ -32,7 +32,7 @@ type signedPage struct {
 // leadToOutcome redirects to the result of an act that is signed. At a party without nodes nothing
 // has left yet, so a page with the files to hand over comes first. A draft has no file.
 func (r *request) leadToOutcome(c *confirmation) *web.Response {
-	isNew := func(t words.Task) bool { return t.Opened >= hotline.TimeOf(c.made) }
+	isNew := func(t board.Task) bool { return t.Opened >= hotline.TimeOf(c.made) }
 	if !slices.ContainsFunc(r.filesToGive(c.in), isNew) {
 		return web.Redirect(*c.outcome.Load())
 	}
@@ -41,12 +41,12 @@ func (r *request) leadToOutcome(c *confirmation) *web.Response {
 	return web.Redirect(r.signing.confirmations.add(signed).path())
 }
 
-func (r *request) filesToGive(i *session.Session) (tasks []words.Task) {
+func (r *request) filesToGive(i *session.Session) (tasks []board.Task) {
 	if !i.Profile().Offline() {
 		return nil
 	}
 	i.RefreshIfSigned(r.Context())
-	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda)).Tasks {
+	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(board.Agenda)).Tasks {
 		if t.File != "" {
 			tasks = append(tasks, t)
 		}
@@ -66,7 +66,7 @@ func confirmationView(r *request) (*web.Response, error) {
 		page := signedPage{Title: r.Translate("signed-already"), Outcome: *outcome}
 		for _, t := range r.filesToGive(s.in) {
 			page.Title = r.Translate("carry-signed")
-			page.Files = append(page.Files, r.Formatter().TaskName(&t))
+			page.Files = append(page.Files, board.TaskName(r.Formatter(), &t))
 		}
 		return signedTemplate.Show(page.Title, page), nil
 	}

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/auth"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -23,7 +24,6 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/words"
 )
 
 // This file takes the log of a flood, and the answers about it.
@@ -80,14 +80,14 @@ func uploadLog(r *request, i *session.Session) (*web.Response, error) {
 // least count is not proposed, because it depends on the log.
 func (x *floodLog) continueFlood(i *session.Session, caseKey string) {
 	rows := i.CurrentStatus().Attacks
-	n := slices.IndexFunc(rows, func(a words.Attack) bool { return a.ID.Key() == caseKey })
+	n := slices.IndexFunc(rows, func(a board.AttackRow) bool { return a.ID.Key() == caseKey })
 	if n < 0 || rows[n].Header == nil {
 		return
 	}
 	x.proposeAnswersOf(&rows[n])
 }
 
-func (x *floodLog) proposeAnswersOf(request *words.Attack) {
+func (x *floodLog) proposeAnswersOf(request *board.AttackRow) {
 	x.answers[schema.Status] = []string{request.Status.String()}
 	if title := history.TitleOf(request.Body); title != "" {
 		x.answers[schema.Title] = []string{title}
@@ -95,9 +95,9 @@ func (x *floodLog) proposeAnswersOf(request *words.Attack) {
 	if !request.Header.TLP.MayPassOn() { // a signed request always has a label
 		x.answers[schema.TLP] = []string{strings.TrimPrefix(request.Header.TLP.String(), "TLP:")}
 	}
-	asked := []words.Attack{*request}
-	if request.Card != nil {
-		asked = request.Card.Rows
+	asked := []board.AttackRow{*request}
+	if request.Flood != nil {
+		asked = request.Flood.Rows
 	}
 	for _, a := range asked {
 		for _, row := range history.TrafficOf(a.Body).Rows {
@@ -122,7 +122,7 @@ func (x *floodLog) proposeTargetsLocked() {
 
 // proposeUrgencyLocked proposes IMMEDIATE, or the higher urgency with which we have asked about the
 // chosen targets in one of some attacks.
-func (x *floodLog) proposeUrgencyLocked(self hotline.Party, attacks []words.Attack) {
+func (x *floodLog) proposeUrgencyLocked(self hotline.Party, attacks []board.AttackRow) {
 	t := x.targetsLocked()
 	isChosen := func(row hotline.TrafficRow) bool {
 		return row.Target != "" && (row.Target == t.Server || slices.Contains(t.Chosen, row.Target))

@@ -8,16 +8,16 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/input/reading"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: a later round proposes the urgency and the target of the first, however the log names
 // that target.
 func TestLaterRoundContinuesTheFirst(t *testing.T) {
 	const public = "203.0.113.60"
-	first := words.Attack{Header: &hotline.Header{From: "XB", Status: hotline.Actual, Precedence: hotline.Flash}, Body: new(hotline.Inquiry)}
+	first := board.AttackRow{Header: &hotline.Header{From: "XB", Status: hotline.Actual, Precedence: hotline.Flash}, Body: new(hotline.Inquiry)}
 	rows := hotline.Traffic{Rows: []hotline.TrafficRow{{First: 1, Source: "198.51.100.7", Target: public}}}
 	if err := (&hotline.Convention{Suite: hotline.Suite3}).SetTraffic(first.Body, rows, nil); err != nil {
 		t.Fatal(err)
@@ -26,7 +26,7 @@ func TestLaterRoundContinuesTheFirst(t *testing.T) {
 		counts := &reading.Flood{Targets: []reading.FloodTarget{{Addr: netip.MustParseAddr(logged)}}}
 		x := &floodLog{answers: form.Answers{}, counts: &flood.Log{Flood: counts}, earlier: []string{public}}
 		x.proposeTargetsLocked()
-		x.proposeUrgencyLocked("XB", []words.Attack{first})
+		x.proposeUrgencyLocked("XB", []board.AttackRow{first})
 		choice, err := x.choiceLocked()
 		if err != nil {
 			t.Fatal(err)
@@ -46,7 +46,7 @@ func TestLaterRoundKeepsAStrictLabel(t *testing.T) {
 		hotline.TLPAmber: "", hotline.TLPGreen: "", hotline.TLPClear: "",
 	} {
 		x := &floodLog{answers: form.Answers{}, counts: &flood.Log{Flood: new(reading.Flood)}}
-		x.proposeAnswersOf(&words.Attack{Header: &hotline.Header{TLP: label}, Card: new(words.AttackCard)})
+		x.proposeAnswersOf(&board.AttackRow{Header: &hotline.Header{TLP: label}, Flood: new(board.Flood)})
 		if got := x.answers.Text(schema.TLP); got != want {
 			t.Errorf("%s: proposes %q, want %q", label, got, want)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/history"
@@ -34,7 +35,7 @@ func wordsOfLost(i *session.Session, id string) string {
 	if agenda == nil {
 		return ""
 	}
-	isIt := func(t words.Task) bool { return t.Action == words.SendAgain && t.Subject.String() == id }
+	isIt := func(t board.Task) bool { return t.Action == board.SendAgain && t.Subject.String() == id }
 	if n := slices.IndexFunc(agenda.Alarms, isIt); n >= 0 {
 		return history.TextOf(agenda.Alarms[n].Body)
 	}

@@ -1,4 +1,4 @@
-package words
+package board
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/words"
 )
 
 // wordLine is the line of text in an attack's row that tells what one state has said last.
@@ -24,7 +25,7 @@ type wordLine struct {
 
 // wordLines returns what each side has said last, the newer first. If we have forwarded the request
 // and the further state has spoken, the two sides are that state and the victim.
-func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
+func wordLines(p *words.Formatter, a *casefile.Attack) (lines []wordLine) {
 	add := func(of *casefile.Attack, w casefile.LastWord) {
 		lines = append(lines, wordLine{Party: p.PartyName(w.From), Word: w.Statement, Text: prose.LastWord(p.Book, w, of),
 			Grave: of.GoesOn() && (w.Means == casefile.SeesTraffic || w.Means == casefile.SeesTrafficAndAsks || w.Answer == casefile.Declined)})
@@ -52,22 +53,22 @@ func (p *Formatter) wordLines(a *casefile.Attack) (lines []wordLine) {
 
 // rowLines adds to the last words of an attack the answers and later messages that are none, the
 // newer first. Those pass no turn, so the other lines stay as grave as they are.
-func (p *Formatter) rowLines(a *Attack) []wordLine {
-	lines := p.wordLines(&a.First)
+func rowLines(p *words.Formatter, a *AttackRow) []wordLine {
+	lines := wordLines(p, &a.First)
 	words := len(lines)
 	lacks := func(x *casefile.Statement) bool {
 		return x != nil && !slices.ContainsFunc(lines[:words], func(l wordLine) bool { return l.Word.ID == x.ID })
 	}
 	for _, last := range a.Answers {
 		if lacks(last.Answer) {
-			lines = append(lines, p.answerLine(&last, a.TLP))
+			lines = append(lines, answerLine(p, &last, a.TLP))
 		}
 		if lacks(last.Message) {
-			lines = append(lines, p.messageLine(last.Message, a.TLP))
+			lines = append(lines, messageLine(p, last.Message, a.TLP))
 		}
 	}
 	if a.First.GoesOn() { // the sentence about an end has them
-		lines = p.withNatures(lines, a)
+		lines = withNatures(p, lines, a)
 	}
 	if len(lines) > words {
 		slices.SortStableFunc(lines, func(x, y wordLine) int { return cmp.Compare(y.Word.Index, x.Word.Index) })
@@ -77,7 +78,7 @@ func (p *Formatter) rowLines(a *Attack) []wordLine {
 
 // withNatures adds what each side calls the event, to the line of the statement that says so. A
 // changed word is quoted, for its reasons.
-func (p *Formatter) withNatures(lines []wordLine, a *Attack) []wordLine {
+func withNatures(p *words.Formatter, lines []wordLine, a *AttackRow) []wordLine {
 	for _, x := range a.First.Natures {
 		text := prose.Nature(p.Book, x)
 		n := slices.IndexFunc(lines, func(l wordLine) bool { return l.Word.ID == x.ID })
@@ -87,7 +88,7 @@ func (p *Formatter) withNatures(lines []wordLine, a *Attack) []wordLine {
 			lines[n].Text = followedBy(lines[n].Text, text)
 		}
 		if x.Former != nil {
-			lines[n].Words = p.quote(x.Statement, a.TLP)
+			lines[n].Words = quoteInRow(p, x.Statement, a.TLP)
 		}
 	}
 	return lines
@@ -102,7 +103,7 @@ func followedBy(first, second string) string {
 }
 
 // answerLine tells an answer in a row with a label.
-func (p *Formatter) answerLine(last *history.LastAnswer, label hotline.TLP) wordLine {
+func answerLine(p *words.Formatter, last *history.LastAnswer, label hotline.TLP) wordLine {
 	x := last.Answer
 	isToConsult := last.Request != nil && last.Request.Kind == hotline.KindConsult
 	var parts []string
@@ -110,7 +111,7 @@ func (p *Formatter) answerLine(last *history.LastAnswer, label hotline.TLP) word
 	case x.Kind == hotline.KindFinding:
 		parts = []string{codebook.Sentence(p.KindName(x.Kind))}
 	case x.Kind != hotline.KindReply:
-		parts = []string{codebook.Sentence(p.KindName(x.Kind)) + cmp.Or(colons[p.Language()], ": ") + p.Disposition(x.Disposition)}
+		parts = []string{codebook.Sentence(p.KindName(x.Kind)) + p.Colon() + p.Disposition(x.Disposition)}
 	case !x.Disposition.Concludes():
 		parts = []string{p.Text("console.word-interim")}
 	case isToConsult && x.Disposition == hotline.Denied:
@@ -129,21 +130,21 @@ func (p *Formatter) answerLine(last *history.LastAnswer, label hotline.TLP) word
 	if ground := hotline.AsReply(x.Body).Ground; ground != 0 {
 		parts = append(parts, p.Text("console.word-ground", "words", p.Fact("ground", int(ground))))
 	}
-	return wordLine{Party: p.PartyName(x.From), Word: x, Text: strings.Join(parts, " "), Words: p.quote(x, label)}
+	return wordLine{Party: p.PartyName(x.From), Word: x, Text: strings.Join(parts, " "), Words: quoteInRow(p, x, label)}
 }
 
-func (p *Formatter) messageLine(x *casefile.Statement, label hotline.TLP) wordLine {
+func messageLine(p *words.Formatter, x *casefile.Statement, label hotline.TLP) wordLine {
 	text := p.Text("console.word-message")
 	if x.Kind != hotline.KindText {
 		text = codebook.Sentence(p.KindName(x.Kind))
 	}
-	return wordLine{Party: p.PartyName(x.From), Word: x, Text: text, Words: p.quote(x, label)}
+	return wordLine{Party: p.PartyName(x.From), Word: x, Text: text, Words: quoteInRow(p, x, label)}
 }
 
-// quote returns the first words of a statement for a row with a label. It returns "" for words
+// quoteInRow returns the first words of a statement for a row with a label. It returns "" for words
 // that a desk has proposed, and for those of a stricter statement: any message could otherwise keep
 // the whole row from telephones and handovers.
-func (p *Formatter) quote(x *casefile.Statement, label hotline.TLP) string {
+func quoteInRow(p *words.Formatter, x *casefile.Statement, label hotline.TLP) string {
 	text := prose.WordsBeyondCodes(x, history.TextOf(x.Body), history.LanguageOf(x.Body))
 	if text == "" || x.TLP < label {
 		return ""
@@ -153,7 +154,7 @@ func (p *Formatter) quote(x *casefile.Statement, label hotline.TLP) string {
 
 // trailText names the states to which the trail of an attack was said to lead. It returns "" if
 // there are none, or if the only one is in the last word of an attack that goes on.
-func (p *Formatter) trailText(a *casefile.Attack) string {
+func trailText(p *words.Formatter, a *casefile.Attack) string {
 	var sentences []string
 	for _, x := range append([]casefile.Attack{*a}, a.Further...) {
 		replies := x.Leads()
@@ -171,7 +172,7 @@ func (p *Formatter) trailText(a *casefile.Attack) string {
 
 // remarksOn returns the remarks for an attack's row, such as that an answer was retracted. lines
 // are those of the row.
-func (p *Formatter) remarksOn(a *casefile.Attack, lines []wordLine) (remarks []string) {
+func remarksOn(p *words.Formatter, a *casefile.Attack, lines []wordLine) (remarks []string) {
 	for _, r := range history.RemarksOn(a) {
 		hasLine := slices.ContainsFunc(lines, func(l wordLine) bool { return l.Word == r.About })
 		if r.Kind != history.NewerMessage || !hasLine {
@@ -192,7 +193,7 @@ var remarkTexts = map[history.RemarkKind]codebook.Key{
 
 // sentenceOn says in one sentence how an attack has ended, or else what each side has said last. It
 // also returns the newest statement that the sentence describes.
-func (p *Formatter) sentenceOn(a *casefile.Attack, victims string) (string, *casefile.Statement) {
+func sentenceOn(p *words.Formatter, a *casefile.Attack, victims string) (string, *casefile.Statement) {
 	other := p.PartyName(a.Other)
 	switch a.Traffic {
 	case casefile.Ended:
@@ -212,8 +213,8 @@ func (p *Formatter) sentenceOn(a *casefile.Attack, victims string) (string, *cas
 	}
 	var parts []string
 	var newest *casefile.Statement
-	for _, l := range p.wordLines(a) {
-		parts = append(parts, p.Isolate(l.Party)+cmp.Or(colons[p.Language()], ": ")+l.Text)
+	for _, l := range wordLines(p, a) {
+		parts = append(parts, p.Isolate(l.Party)+p.Colon()+l.Text)
 		newest = cmp.Or(newest, l.Word)
 	}
 	return strings.Join(parts, " "), cmp.Or(newest, a.Last)

@@ -1,35 +1,15 @@
-package words
+package board
 
 import (
 	"cmp"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/words"
 )
-
-// Agenda is what is open at an officer's desk.
-type Agenda struct {
-	Alarms []Task  // what rings until somebody acts, the most urgent first
-	Tasks  []Task  // what else this officer can do
-	Waits  []Task  // what colleagues and other parties have to do
-	More   uint64  // duties that the group did not list
-	Unread []error // why some drafts are missing
-	Lost   []Lost  // what the nodes have lost of this desk's statements; each is among Alarms
-	// ForColleague is set if something urgent of ours waits that this officer cannot do. A ladder
-	// may page anybody for it.
-	ForColleague bool
-	// Named is set if this officer is paged for something urgent that is no task, such as a hit.
-	Named bool
-	// Officer is the name of this officer, and MayTriage says that they can act on sensor hits.
-	Officer   string
-	MayTriage bool
-	// Stale is set if a node that has not caught up has answered, so empty lists prove nothing. It
-	// needs a context from desk.TrackStale.
-	Stale bool
-	Files map[hotline.CaseID]*casefile.File // the cases that were read for corrections
-}
 
 // Action is what an officer can do about a task.
 type Action uint8
@@ -93,7 +73,7 @@ type Task struct {
 	// that rests, and 2 for a report that has more than an hour left.
 	Rank int
 	// Business is set if the task is a row of open business.
-	Business *BusinessRow `json:"-"`
+	Business *words.BusinessRow `json:"-"`
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that
@@ -149,4 +129,30 @@ func CompareDeadlines(a, b *Task) int {
 // FormSubject returns the statement that the task's form is about.
 func (t *Task) FormSubject() hotline.ID {
 	return history.ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header)
+}
+
+
+// TLP returns the strictest label of what a task quotes, or 0 if its statement was not read.
+func (t *Task) TLP() (label hotline.TLP) {
+	if label = t.Quoted; t.Header != nil {
+		label = hotline.StrictestTLP(label, t.Header.TLP)
+	}
+	if t.Correction != nil {
+		label = hotline.StrictestTLP(label, t.Correction.Label())
+	}
+	for _, part := range slices.Concat(t.Parts, t.Together) {
+		label = hotline.StrictestTLP(label, part.TLP())
+	}
+	return label
+}
+
+// TaskOfLost returns the alarm for l. It names no case, because the nodes may have lost that too.
+func TaskOfLost(l *words.Lost) Task {
+	duty := desk.DutyView{Subject: l.ID, Peer: l.To[0], Status: l.Status, Precedence: l.Precedence, Opened: l.Found}
+	it := desk.Item{Cause: words.CauseLost, DutyRow: desk.DutyRow{Duty: duty, Count: 1}, Step: desk.StepLook, Rings: true}
+	if l.Draft {
+		it.Cause = words.CauseDraftLost
+	}
+	return Task{DutyView: duty, Count: 1, Item: it, Header: l.Header, Action: SendAgain,
+		Retracted: l.Retracted, Command: "hotline retry " + l.ID.Short()}
 }

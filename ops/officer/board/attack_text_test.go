@@ -1,4 +1,4 @@
-package words_test
+package board_test
 
 import (
 	"strings"
@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 )
 
@@ -43,7 +44,7 @@ func TestLastWordOfAnAttack(t *testing.T) {
 		f.Text("console.stands-reported-ended", "party", "XA"): {Traffic: casefile.ReportedEnded, Last: new(casefile.Statement)},
 	} {
 		a.Victim, a.Other = "XB", "XA"
-		s := f.Standing(&words.Case{CaseSummary: words.CaseSummary{Attacks: []attack{a}}}, "XA")
+		s := board.StandingOf(f, &board.Case{CaseSummary: words.CaseSummary{Attacks: []attack{a}}}, "XA")
 		if s.Sentence != want || s.Who != "" {
 			t.Errorf("%+v, want %q", s, want)
 		}
@@ -59,7 +60,7 @@ func TestNextMoveIsWorded(t *testing.T) {
 		f.KindName(hotline.KindFinal): {Duty: &desk.DutyView{Class: hotline.DutyAwaitFinal}},
 	} {
 		for self, who := range map[hotline.Party]string{"XA": f.Text("console.move-ours"), "XB": f.Text("console.move-theirs", "parties", "XA")} {
-			if s := f.Standing(&words.Case{Movers: []hotline.Party{"XA"}, Move: move}, self); s.Who != who || !strings.EqualFold(s.What, want) {
+			if s := board.StandingOf(f, &board.Case{Movers: []hotline.Party{"XA"}, Move: move}, self); s.Who != who || !strings.EqualFold(s.What, want) {
 				t.Errorf("%+v, want %q and %q", s, who, want)
 			}
 		}
@@ -68,13 +69,13 @@ func TestNextMoveIsWorded(t *testing.T) {
 
 // rowWithDuties is XA's row of a request to stop, which is statement 1. Statement 2 only asks for
 // logs.
-func rowWithDuties() words.Attack {
+func rowWithDuties() board.AttackRow {
 	file := casefile.New(hotline.CaseID{Party: "XB"}, []casefile.Statement{
 		{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XB", To: []hotline.Party{"XA"}, Time: 5,
 			Requests: []hotline.Request{hotline.RequestStop}},
 		{ID: hotline.ID{2}, Kind: hotline.KindInquiry, Requests: []hotline.Request{hotline.RequestPreserve}},
 	})
-	a := words.Attack{First: file.Attacks()[0], Victims: []hotline.Party{"XB"}, Cases: []hotline.CaseID{file.ID}}
+	a := board.AttackRow{First: file.Attacks()[0], Victims: []hotline.Party{"XB"}, Cases: []hotline.CaseID{file.ID}}
 	a.File = file
 	a.Owed = []desk.DutyView{
 		{Class: hotline.DutyFinal, Deadline: 40},
@@ -95,7 +96,7 @@ func rowWithDuties() words.Attack {
 func TestRowOfAnAttackSaysEachThingOnce(t *testing.T) {
 	f, a := inEnglish(), rowWithDuties()
 	a.Movers, a.Move.Do = []hotline.Party{"XB"}, string(casefile.MoveConfirm)
-	if got := f.AttackText(&a, "XA"); len(got.Duties) != 1 || got.Duties[0].Due != 30 || got.What != "" ||
+	if got := board.TextOfRow(f, &a, "XA"); len(got.Duties) != 1 || got.Duties[0].Due != 30 || got.What != "" ||
 		got.On != "XB" || got.Reported != "" || len(got.Lines) != 1 {
 		t.Errorf("%+v", got)
 	}
@@ -104,7 +105,7 @@ func TestRowOfAnAttackSaysEachThingOnce(t *testing.T) {
 	a.Reporters = []hotline.Party{"XD"}
 	a.First.Further = []casefile.Attack{{Other: "XC", LastWords: []casefile.LastWord{{Means: casefile.Answers,
 		Statement: &casefile.Statement{From: "XC", Index: 1, Time: 6}, Answer: casefile.SaidStopped}}}}
-	if got := f.AttackText(&a, "XA"); len(got.Duties) != 0 || got.Due != 30 || got.Route != f.Text("console.attack-route-unnamed", "from", got.From) || got.Source.Time != 6 ||
+	if got := board.TextOfRow(f, &a, "XA"); len(got.Duties) != 0 || got.Due != 30 || got.Route != f.Text("console.attack-route-unnamed", "from", got.From) || got.Source.Time != 6 ||
 		!strings.Contains(got.Reported, "XD") || len(got.Lines) != 2 || got.Lines[0].Party != "XC" {
 		t.Errorf("with a move and a further state: %+v", got)
 	}
@@ -115,24 +116,24 @@ func TestWhichTasksARowTells(t *testing.T) {
 	a := rowWithDuties()
 	for name, c := range map[string]struct {
 		told   bool
-		change func(*words.Task)
+		change func(*board.Task)
 	}{
-		"the reply":            {true, func(*words.Task) {}},
-		"the reply about logs": {false, func(x *words.Task) { x.Subject, x.Peer = hotline.ID{2}, "XC" }},
-		"a retraction":         {false, func(x *words.Task) { x.Item.Cause = desk.Cause(casefile.TakeBack) }},
-		"both replies":         {false, func(x *words.Task) { x.Count = 2 }},
-		"another case":         {false, func(x *words.Task) { x.Case = new(hotline.CaseID) }},
-		"an exercise":          {false, func(x *words.Task) { x.Status = hotline.Exercise }},
-		"a draft":              {false, func(x *words.Task) { x.Signer = "XA-R1" }},
-		"a telephone call":     {false, func(x *words.Task) { x.Item.Step = desk.StepTelephone }},
+		"the reply":            {true, func(*board.Task) {}},
+		"the reply about logs": {false, func(x *board.Task) { x.Subject, x.Peer = hotline.ID{2}, "XC" }},
+		"a retraction":         {false, func(x *board.Task) { x.Item.Cause = desk.Cause(casefile.TakeBack) }},
+		"both replies":         {false, func(x *board.Task) { x.Count = 2 }},
+		"another case":         {false, func(x *board.Task) { x.Case = new(hotline.CaseID) }},
+		"an exercise":          {false, func(x *board.Task) { x.Status = hotline.Exercise }},
+		"a draft":              {false, func(x *board.Task) { x.Signer = "XA-R1" }},
+		"a telephone call":     {false, func(x *board.Task) { x.Item.Step = desk.StepTelephone }},
 	} {
-		duty := words.Task{DutyView: a.Owed[1], Item: desk.Item{Cause: desk.CauseDuty}}
-		step := words.Task{DutyView: desk.DutyView{Subject: hotline.ID{1}, Peer: "XB"}, Item: desk.Item{Cause: desk.Cause(casefile.LookAgain)}}
-		for _, task := range []words.Task{duty, step} {
+		duty := board.Task{DutyView: a.Owed[1], Item: desk.Item{Cause: desk.CauseDuty}}
+		step := board.Task{DutyView: desk.DutyView{Subject: hotline.ID{1}, Peer: "XB"}, Item: desk.Item{Cause: desk.Cause(casefile.LookAgain)}}
+		for _, task := range []board.Task{duty, step} {
 			task.Case = &a.File.ID
 			task.Count = 1
 			c.change(&task)
-			if got := task.IsToldBy([]words.Attack{a}); got != c.told {
+			if got := task.IsToldBy([]board.AttackRow{a}); got != c.told {
 				t.Errorf("%s, as %s: told: %v", name, task.Item.Cause, got)
 			}
 		}

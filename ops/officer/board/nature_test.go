@@ -1,4 +1,4 @@
-package words_test
+package board_test
 
 import (
 	"slices"
@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/board"
 )
 
 // Promise: a row says what the author of a warning calls the event, also what it called it before,
@@ -52,7 +52,7 @@ func TestAccidentIsCalledOne(t *testing.T) {
 		if a.Urgency != hotline.Flash || !slices.Equal(a.Movers, []hotline.Party{"XA"}) {
 			t.Errorf("%s: %s, and the turn of %v", name, a.Urgency, a.Movers)
 		}
-		row := f.AttackText(&words.Attack{First: a, Victims: []hotline.Party{"XB"}}, "XB")
+		row := board.TextOfRow(f, &board.AttackRow{First: a, Victims: []hotline.Party{"XB"}}, "XB")
 		var lines string
 		for _, l := range row.Lines {
 			lines += l.Text

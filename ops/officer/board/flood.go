@@ -1,4 +1,4 @@
-package words
+package board
 
 import (
 	"slices"
@@ -7,24 +7,24 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// AttackCard is one attack about which we have asked several states at once, each in a case of its
+// Flood is one attack about which we have asked several states at once, each in a case of its
 // own. Screens show it as one situation.
-type AttackCard struct {
-	Rows       []Attack // one for each state, the gravest first and the ended ones last
-	Incomplete bool     // we may have asked more states, whose cases were not read
+type Flood struct {
+	Rows       []AttackRow // one for each state, the gravest first and the ended ones last
+	Incomplete bool        // we may have asked more states, whose cases were not read
 }
 
-// FoldCards returns the rows of a list, but only the first of each card. That one gets the
+// FoldFloods returns the rows of a list, but only the first of each card. That one gets the
 // strictest label and the highest precedence of its card.
-func FoldCards(rows []Attack) (folded []Attack) {
-	seen := map[*AttackCard]bool{}
+func FoldFloods(rows []AttackRow) (folded []AttackRow) {
+	seen := map[*Flood]bool{}
 	for _, a := range rows {
-		if seen[a.Card] {
+		if seen[a.Flood] {
 			continue
 		}
-		if a.Card != nil {
-			seen[a.Card] = true
-			for _, x := range a.Card.Rows {
+		if a.Flood != nil {
+			seen[a.Flood] = true
+			for _, x := range a.Flood.Rows {
 				a.TLP = hotline.StrictestTLP(a.TLP, x.TLP)
 				a.Precedence = min(a.Precedence, x.Precedence)
 			}
@@ -36,7 +36,7 @@ func FoldCards(rows []Attack) (folded []Attack) {
 
 // Holds reports whether a task is only the wait, within its term, for a state of the card to
 // acknowledge. The line of that state shows the wait. c may be nil.
-func (c *AttackCard) Holds(t *Task) bool {
+func (c *Flood) Holds(t *Task) bool {
 	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.ToCarry {
 		return false
 	}
@@ -52,7 +52,7 @@ func (c *AttackCard) Holds(t *Task) bool {
 	return held >= max(1, t.Count)
 }
 
-func (a *Attack) awaitedAcknowledgements() []desk.DutyView {
+func (a *AttackRow) awaitedAcknowledgements() []desk.DutyView {
 	return slices.DeleteFunc(slices.Clone(a.Owed), func(d desk.DutyView) bool {
 		x := a.File.Find(d.Subject)
 		return d.Class != hotline.DutyDeliver && d.Class != hotline.DutyAwait || x == nil || !x.Kind.Rules().OpensAck

@@ -1,4 +1,4 @@
-package words_test
+package board_test
 
 import (
 	"slices"
@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/board"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: a row says why a party cannot answer. It allows calm if the party has left, but not
@@ -22,12 +21,12 @@ func TestRowSaysWhyAPartyCannotAnswer(t *testing.T) {
 		"console.attack-left": {Party: "XA"},
 		"console.attack-lost": {Party: "XA", Recovery: new(hotline.SignedDirectory)},
 	} {
-		row := words.Attack{First: file.Attacks()[0], Victims: []hotline.Party{"XB"}}
+		row := board.AttackRow{First: file.Attacks()[0], Victims: []hotline.Party{"XB"}}
 		row.File, row.First.Absence = file, absence
-		if text := f.AttackText(&row, "XB"); !slices.Contains(text.StepTexts, f.Text(key, "party", "XA")) {
+		if text := board.TextOfRow(f, &row, "XB"); !slices.Contains(text.StepTexts, f.Text(key, "party", "XA")) {
 			t.Errorf("%s: %+v", key, text)
 		}
-		l := board.NewList(&words.Overview{Attacks: []words.Attack{row}}, &desk.StatusView{Party: "XB"}, 1)
+		l := board.NewList(&board.Overview{Attacks: []board.AttackRow{row}}, &desk.StatusView{Party: "XB"}, 1)
 		if len(l.Items) != 1 || l.IsCalm() != absence.HasLeft() {
 			t.Errorf("%s: calm is %v with %d items", key, l.IsCalm(), len(l.Items))
 		}
