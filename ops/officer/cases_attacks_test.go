@@ -83,7 +83,7 @@ func TestRowTellsOfAReportersCorrection(t *testing.T) {
 	d.ask("XA", "XC", firstSource, secondSource)
 	d.correctReport(report, firstSource, hotline.TLPAmber)
 	row := d.expectRows("XA<XC+: [XC] stop")[0]
-	remarks := strings.Join(board.TextOfRow(inEnglish(), &row, "XA").StepTexts, " ")
+	remarks := plainRow(row, "XA")
 	if !strings.Contains(remarks, secondSource) || strings.Contains(remarks, firstSource) {
 		t.Errorf("the remarks are %q", remarks)
 	}
@@ -265,4 +265,14 @@ func TestAddedSourceIsProposedForTheTrail(t *testing.T) {
 			t.Errorf("%+v: proposed are %+v", c, page.Next)
 		}
 	}
+}
+
+// plainRow returns all that the situation of one row tells a party.
+func plainRow(row board.AttackRow, self hotline.Party) (text string) {
+	l := board.NewList(&board.Overview{Attacks: []board.AttackRow{row}}, &desk.StatusView{Party: self}, 1)
+	w := &board.Writer{Formatter: inEnglish()}
+	for _, line := range w.Plain(w.Write(board.New(l).Situations[0]), w.Clock) {
+		text += line.Text + "\n"
+	}
+	return text
 }

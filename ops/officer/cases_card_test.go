@@ -156,11 +156,14 @@ func TestListIsNoNewerMessage(t *testing.T) {
 		Requests: []hotline.Request{hotline.RequestStop}, Read: true}
 	text := casefile.Statement{ID: hotline.ID{2}, Kind: hotline.KindText, From: "XA", To: []hotline.Party{"XB"}, Read: true}
 	list := casefile.Statement{ID: hotline.ID{3}, Re: request.ID, Kind: hotline.KindEvidence, From: "XB", To: request.To, Body: listBody}
-	for want, statements := range map[string][]casefile.Statement{"": {request, list}, "from XA": {request, text, list}} {
+	for want, statements := range map[hotline.Party][]casefile.Statement{"": {request, list}, "XA": {request, text, list}} {
 		f := casefile.New(hotline.CaseID{Party: "XB", ID: request.ID}, statements)
-		got := strings.Join(board.TextOfRow(inEnglish(), &board.AttackRow{First: f.Attacks()[0]}, "XA").StepTexts, " ")
-		if !strings.Contains(got, want) || want == "" && got != "" {
-			t.Errorf("the remarks are %q, want %q", got, want)
+		var got hotline.Party
+		for _, r := range history.RemarksOn(&f.Attacks()[0]) {
+			got += r.Party
+		}
+		if got != want {
+			t.Errorf("the remarks are about %q, want %q", got, want)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package board_test
 
 import (
-	"slices"
+	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -23,7 +23,7 @@ func TestRowSaysWhyAPartyCannotAnswer(t *testing.T) {
 	} {
 		row := board.AttackRow{First: file.Attacks()[0], Victims: []hotline.Party{"XB"}}
 		row.File, row.First.Absence = file, absence
-		if text := board.TextOfRow(f, &row, "XB"); !slices.Contains(text.StepTexts, f.Text(key, "party", "XA")) {
+		if text := plainRow(row, "XB"); !strings.Contains(text, f.Text(key, "party", "XA")) {
 			t.Errorf("%s: %+v", key, text)
 		}
 		l := board.NewList(&board.Overview{Attacks: []board.AttackRow{row}}, &desk.StatusView{Party: "XB"}, 1)

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// AttackRow is the row of one attack, which every list shows. [Formatter.AttackText] words it.
+// AttackRow is what one case tells of an attack. Screens show it only as part of a [Situation].
 type AttackRow struct {
 	words.CaseSummary // Owed holds only the duties that concern the row
 	// First is the attack on the first of Victims. The others stand alike.
@@ -39,22 +39,11 @@ type AttackRow struct {
 	Untold   []hotline.CaseID
 	Commands []string // the command lines that take our turn, except for a reply
 	// Flood is set if we have asked other states about the same attack at the same time. The rows in
-	// a card have none.
+	// a flood have none.
 	Flood *Flood `json:"-"`
 	// Listings works out the addresses of the case on demand. It is no function, because desks
 	// compare rows to find out whether anything has changed.
 	Listings interface{ Addresses() []indicators.Listing } `json:"-"`
-}
-
-// firstDuty returns the duty of ours that is due first among those that a row holds, or nil.
-func (a *AttackRow) firstDuty() (first *desk.DutyView) {
-	for n := range a.Owed {
-		d := &a.Owed[n]
-		if history.WhoOwes(d.Class) == history.OwedByUs && a.holdsDuty(d) && (first == nil || d.Deadline < first.Deadline) {
-			first = d
-		}
-	}
-	return first
 }
 
 // holdsDuty reports whether the attack's row covers a duty, so that the duty is not listed
@@ -86,7 +75,6 @@ func (a *AttackRow) holdsStep(t *Task) bool {
 	return do.IsOfTurn() && (t.Peer == a.First.Other || slices.Contains(a.Victims, t.Peer) ||
 		slices.ContainsFunc(a.Steps, isAbout) || slices.ContainsFunc(a.First.Further, isFurther))
 }
-
 
 // IsToldBy reports whether the rows of some attacks hold all that a task stands for, so that no
 // other list needs it. They hold no draft, no file to carry, and nothing about which somebody must

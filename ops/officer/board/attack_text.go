@@ -24,78 +24,50 @@ type Standing struct {
 	Advice string
 }
 
-// RowText is the row of an attack in the reader's words. Package board takes the title, the
-// route and the turn from it, and has a table in place of its lines.
+// RowText names the row of an attack, and says how it stands, for a sentence about it. What each
+// state has said is told once, in the lines of its [Situation].
 type RowText struct {
 	Standing // What is "" unless the turn is ours
 	Title    string
-	From, On string     // the states from which the traffic is said to come, and its victims
-	Route    string     // From and On in words
-	Risk     string     // says that life is at risk, or is ""
-	Lines    []wordLine // the newer first
-	Reported string     // names the third states that told us of the attack, or is ""
-	Trail    string     // names the states to which the trail has led, unless a line does
-	// StepTexts holds the remarks, such as that a newer message exists.
-	StepTexts []string
-	AskAgain  string       // the remark that the asked state owes no reply any more or cannot give one, or ""
-	Due       hotline.Time // the deadline of What, or 0
-	Duties    []dueText    // our first duty, unless What names it
-}
-
-// dueText names a duty, with its deadline.
-type dueText struct {
-	Text string
-	Due  hotline.Time
+	From     string // the states from which the traffic is said to come
+	Route    string // From and the victims in words
+	Trail    string // names the states to which the trail has led, unless a line does
 }
 
 // TextOfRow words the row of an attack for a party.
 func TextOfRow(p *words.Formatter, a *AttackRow, self hotline.Party) RowText {
-	t := RowText{Standing: standing(p, &a.First, a.Victims, self, a.Movers, a.Move), Title: p.Text("console.case-untitled"),
-		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims), Lines: rowLines(p, a)}
-	t.Standing = sayUncarried(p, t.Standing, &a.CaseSummary)
-	t.Route = p.Text("console.attack-route", "from", t.From, "on", t.On)
-	if a.First.IsCalledAccident() {
-		t.Route = p.Text("console.attack-route-accident", "from", t.From, "on", t.On)
+	t := RowText{Title: p.Text("console.case-untitled"), From: cmp.Or(p.PartyNames(a.First.Origins), "?"),
+		Trail: trailText(p, &a.First)}
+	t.Standing = sayUncarried(p, standing(p, &a.First, a.Victims, self, a.Movers, a.Move), &a.CaseSummary)
+	if !t.Ours {
+		t.What = ""
 	}
 	if a.Header != nil {
 		t.Title = p.CaseTitle(a.Header, a.Body, self)
 	}
-	if a.First.PassedOn || slices.Contains(a.First.Origins, a.First.Victim) {
-		t.On = p.Text("console.victim-unnamed")
+
+	switch on := p.PartyNames(a.Victims); {
+	case a.First.PassedOn || slices.Contains(a.First.Origins, a.First.Victim):
 		t.Route = p.Text("console.attack-route-unnamed", "from", t.From)
-	}
-	if history.IsLifeAtRisk(&a.First) {
-		t.Risk = p.Text("console.attack-risk")
-	}
-	t.Trail = trailText(p, &a.First)
-	if a.Reporters != nil {
-		t.Reported = p.Text("console.attack-reported-by", "parties", p.PartyNames(a.Reporters))
-	}
-	if t.StepTexts = remarksOn(p, &a.First, t.Lines); t.Advice != "" {
-		t.StepTexts = append(t.StepTexts, t.Advice)
-	}
-	if a.TakenBack != nil {
-		t.StepTexts = slices.Concat(t.StepTexts, prose.TakenBack(p.Book, a.TakenBack),
-			[]string{p.Text("console.attack-correct-too")})
-	}
-	if x := &a.First; x.GoesOn() && x.Absence.IsAbsent() {
-		t.AskAgain = p.Absence(x.Absence, x.Victim == self)
-		t.StepTexts = append(t.StepTexts, t.AskAgain)
-	} else if x.Victim == self && x.Move == casefile.MoveStop && x.Stop != nil && !history.HasReplyDeadline(x) {
-		t.AskAgain = p.Text("console.attack-no-deadline", "party", p.PartyName(x.Other))
-		t.StepTexts = append(t.StepTexts, t.AskAgain)
-	}
-	if !t.Ours {
-		t.What = ""
-	} else if a.Move.Duty != nil {
-		t.Due = a.Move.Duty.Deadline
-	}
-	if d := a.firstDuty(); d != nil && (t.Due == 0 || d.Deadline < t.Due) {
-		t.Duties = []dueText{{p.Text("console.owed-by-us") + ": " + p.OwedName(d), d.Deadline}}
+	case a.First.IsCalledAccident():
+		t.Route = p.Text("console.attack-route-accident", "from", t.From, "on", on)
+	default:
+		t.Route = p.Text("console.attack-route", "from", t.From, "on", on)
 	}
 	return t
 }
 
+// whyStalled says that the asked state owes no reply any more, or cannot give one. It returns "" if
+// an answer can be expected.
+func whyStalled(p *words.Formatter, a *casefile.Attack, self hotline.Party) string {
+	switch {
+	case a.GoesOn() && a.Absence.IsAbsent():
+		return p.Absence(a.Absence, a.Victim == self)
+	case a.Victim == self && a.Move == casefile.MoveStop && a.Stop != nil && !history.HasReplyDeadline(a):
+		return p.Text("console.attack-no-deadline", "party", p.PartyName(a.Other))
+	}
+	return ""
+}
 
 // StandingOf words the last word of a case, which is that of its gravest attack, and its next move.
 func StandingOf(p *words.Formatter, c *Case, self hotline.Party) Standing {

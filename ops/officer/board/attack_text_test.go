@@ -91,22 +91,20 @@ func rowWithDuties() board.AttackRow {
 	return a
 }
 
-// Promise: a row has our first deadline, and none of the other state's tasks. On a trail it has a
-// line for each neighbour. It names no victim that no statement names.
+// Promise: a row has none of the other state's tasks. On a trail it tells what the further state
+// has said. It names no victim that no statement names.
 func TestRowOfAnAttackSaysEachThingOnce(t *testing.T) {
 	f, a := inEnglish(), rowWithDuties()
 	a.Movers, a.Move.Do = []hotline.Party{"XB"}, string(casefile.MoveConfirm)
-	if got := board.TextOfRow(f, &a, "XA"); len(got.Duties) != 1 || got.Duties[0].Due != 30 || got.What != "" ||
-		got.On != "XB" || got.Reported != "" || len(got.Lines) != 1 {
+	if got := board.TextOfRow(f, &a, "XA"); got.What != "" || !strings.Contains(got.Route, "XB") {
 		t.Errorf("%+v", got)
 	}
 	a.Movers, a.Move.Duty = []hotline.Party{"XA"}, &a.Owed[1]
 	a.First.PassedOn = true
-	a.Reporters = []hotline.Party{"XD"}
 	a.First.Further = []casefile.Attack{{Other: "XC", LastWords: []casefile.LastWord{{Means: casefile.Answers,
 		Statement: &casefile.Statement{From: "XC", Index: 1, Time: 6}, Answer: casefile.SaidStopped}}}}
-	if got := board.TextOfRow(f, &a, "XA"); len(got.Duties) != 0 || got.Due != 30 || got.Route != f.Text("console.attack-route-unnamed", "from", got.From) || got.Source.Time != 6 ||
-		!strings.Contains(got.Reported, "XD") || len(got.Lines) != 2 || got.Lines[0].Party != "XC" {
+	if got := board.TextOfRow(f, &a, "XA"); got.Route != f.Text("console.attack-route-unnamed", "from", got.From) || got.Source.Time != 6 ||
+		!strings.HasPrefix(got.Sentence, "XC") {
 		t.Errorf("with a move and a further state: %+v", got)
 	}
 }
@@ -138,4 +136,14 @@ func TestWhichTasksARowTells(t *testing.T) {
 			}
 		}
 	}
+}
+
+// plainRow returns all that the situation of one row tells a party.
+func plainRow(row board.AttackRow, self hotline.Party) (text string) {
+	l := board.NewList(&board.Overview{Attacks: []board.AttackRow{row}}, &desk.StatusView{Party: self}, 1)
+	w := &board.Writer{Formatter: inEnglish()}
+	for _, line := range w.Plain(w.Write(board.New(l).Situations[0]), w.Clock) {
+		text += line.Text + "\n"
+	}
+	return text
 }

@@ -14,8 +14,8 @@ type Flood struct {
 	Incomplete bool        // we may have asked more states, whose cases were not read
 }
 
-// FoldFloods returns the rows of a list, but only the first of each card. That one gets the
-// strictest label and the highest precedence of its card.
+// FoldFloods returns the rows of a list, but only the first of each flood. That one gets the
+// strictest label and the highest precedence of its flood.
 func FoldFloods(rows []AttackRow) (folded []AttackRow) {
 	seen := map[*Flood]bool{}
 	for _, a := range rows {
@@ -34,7 +34,7 @@ func FoldFloods(rows []AttackRow) (folded []AttackRow) {
 	return folded
 }
 
-// Holds reports whether a task is only the wait, within its term, for a state of the card to
+// Holds reports whether a task is only the wait, within its term, for a state of the flood to
 // acknowledge. The line of that state shows the wait. c may be nil.
 func (c *Flood) Holds(t *Task) bool {
 	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.ToCarry {

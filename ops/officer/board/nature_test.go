@@ -53,18 +53,14 @@ func TestAccidentIsCalledOne(t *testing.T) {
 			t.Errorf("%s: %s, and the turn of %v", name, a.Urgency, a.Movers)
 		}
 		row := board.TextOfRow(f, &board.AttackRow{First: a, Victims: []hotline.Party{"XB"}}, "XB")
-		var lines string
-		for _, l := range row.Lines {
-			lines += l.Text
-		}
 		for _, want := range c.want {
-			if !strings.Contains(lines, want) || !strings.Contains(row.Sentence, want) {
-				t.Errorf("%s: %q or %q lacks %q", name, lines, row.Sentence, want)
+			if !strings.Contains(row.Sentence, want) {
+				t.Errorf("%s: %q lacks %q", name, row.Sentence, want)
 			}
 		}
 		isAccident := slices.Contains(c.warner, accident) && c.warner[0] != attack
-		if len(a.Natures) != len(c.want) || strings.Contains(lines, f.Text("console.word-warns")) == isAccident {
-			t.Errorf("%s: %q", name, lines)
+		if len(a.Natures) != len(c.want) || strings.Contains(row.Sentence, f.Text("console.word-warns")) == isAccident {
+			t.Errorf("%s: %q", name, row.Sentence)
 		}
 	}
 }

@@ -61,12 +61,12 @@ type ReportCase struct {
 	// Rank is the place of the case in the order of importance, from 0.
 	Rank int
 	// Rows holds its attacks, ended ones too. The report of one case has only those that go on.
-	// In that of a period, the case of a card's first row stands for all cases of the card.
+	// In that of a period, the case of a flood's first row stands for all cases of the flood.
 	Rows []AttackRow
 	// Last holds each party's last answers, and what it has said since. In a long case, some of
 	// them may be older than Entries.
 	Last []*words.Entry
-	// Together holds the other cases of the card that the case stands for. They have only their
+	// Together holds the other cases of the flood that the case stands for. They have only their
 	// summary, their Entries and Last.
 	Together []ReportCase
 }

@@ -131,7 +131,6 @@ func (t *Task) FormSubject() hotline.ID {
 	return history.ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header)
 }
 
-
 // TLP returns the strictest label of what a task quotes, or 0 if its statement was not read.
 func (t *Task) TLP() (label hotline.TLP) {
 	if label = t.Quoted; t.Header != nil {

@@ -125,7 +125,7 @@ func (t *Text) addPart(p Part) {
 // addHeading words all rows as one, which has their origins and their victims.
 func (w *Writer) addHeading(t *Text) {
 	whole := *t.Rows[0]
-	whole.First.Origins, whole.Victims, whole.Answers = nil, nil, nil
+	whole.First.Origins, whole.Victims = nil, nil
 	for _, a := range t.Rows {
 		whole.First.Origins = append(whole.First.Origins, a.First.Origins...)
 		whole.Victims = append(whole.Victims, a.Victims...)
@@ -157,9 +157,12 @@ func (w *Writer) addTurns(t *Text) {
 	var awaited []hotline.Party
 	for _, a := range t.Rows {
 		text := TextOfRow(w.Formatter, a, self)
-		t.Remarks = append(t.Remarks, text.Reported, text.Trail, text.Advice)
-		if text.AskAgain != "" {
-			t.Stalled = append(t.Stalled, text.AskAgain)
+		if a.Reporters != nil {
+			t.Remarks = append(t.Remarks, w.Text("console.attack-reported-by", "parties", w.PartyNames(a.Reporters)))
+		}
+		t.Remarks = append(t.Remarks, text.Trail, text.Advice)
+		if why := whyStalled(w.Formatter, &a.First, self); why != "" {
+			t.Stalled = append(t.Stalled, why)
 		}
 		if a.TakenBack != nil {
 			t.Remarks = slices.Concat(t.Remarks, prose.TakenBack(w.Book, a.TakenBack), []string{w.Text("console.attack-correct-too")})

@@ -96,7 +96,7 @@ func TestRandomCrisesOnEveryScreen(t *testing.T) {
 					c.checkAttack(name, o, a)
 				}
 			}
-			c.checkReleasedRows(screens["Now"])
+			c.checkRows(screens["Now"])
 		})
 	}
 }
@@ -168,8 +168,8 @@ func (c *crisis) checkRow(name, row string, l *notedLine) {
 	}
 }
 
-// checkReleasedRows compares Now with the rows that programs of release 0.12 can still make.
-func (c *crisis) checkReleasedRows(now overview) {
+// checkRows checks that Now tells each row in one situation.
+func (c *crisis) checkRows(now overview) {
 	rows, _, err := c.operator.Reader().Attacks(c.Context(), new(cases.Index), c.Group.Status())
 	c.must(err)
 	p := &words.Formatter{Book: codebook.Open(codebook.English)}
@@ -180,14 +180,7 @@ func (c *crisis) checkReleasedRows(now overview) {
 			c.Errorf("%d situations have the row %s", len(holders), old.Title)
 			continue
 		}
-		want := []string{old.Risk, old.What, old.Reported, old.Trail, old.Advice}
-		if len(holders[0].rows) <= 8 && a.Flood != nil && len(a.Flood.Rows) <= 8 || a.Flood == nil { // a larger card quoted no state
-			want = append(want, old.AskAgain)
-			for _, l := range old.Lines {
-				want = append(want, l.Words)
-			}
-		}
-		for _, text := range want {
+		for _, text := range []string{old.What, old.Trail, old.Advice} {
 			if text = codebook.WithoutIsolates(text); !strings.Contains(holders[0].text, text) {
 				c.Errorf("Now lacks %q:\n%s", text, holders[0].text)
 			}
