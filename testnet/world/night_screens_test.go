@@ -56,7 +56,7 @@ func (d *atDesk) screen() (*screen, error) {
 
 func rowOfTask(t *board.Task) screenRow {
 	row := screenRow{DutyView: t.DutyView, cause: t.Item.Cause, count: t.Count}
-	if t.Signer != "" {
+	if t.Kind == board.DraftTask {
 		row.cause, row.draft, row.signer = desk.CauseDraft, t.Header, t.Signer
 	}
 	return row

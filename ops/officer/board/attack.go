@@ -80,7 +80,7 @@ func (a *AttackRow) holdsStep(t *Task) bool {
 // other list needs it. They hold no draft, no file to carry, and nothing about which somebody must
 // telephone.
 func (t *Task) IsToldBy(attacks []AttackRow) bool {
-	if t.Case == nil || t.Signer != "" || t.Item.Step == desk.StepTelephone || t.Correction != nil || t.ToCarry {
+	if t.Case == nil || t.Kind == DraftTask || t.Item.Step == desk.StepTelephone || t.Correction != nil || t.Kind == CarryTask {
 		return false
 	}
 	step := casefile.Action(t.Item.Cause)

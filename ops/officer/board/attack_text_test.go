@@ -122,7 +122,7 @@ func TestWhichTasksARowTells(t *testing.T) {
 		"both replies":         {false, func(x *board.Task) { x.Count = 2 }},
 		"another case":         {false, func(x *board.Task) { x.Case = new(hotline.CaseID) }},
 		"an exercise":          {false, func(x *board.Task) { x.Status = hotline.Exercise }},
-		"a draft":              {false, func(x *board.Task) { x.Signer = "XA-R1" }},
+		"a draft":              {false, func(x *board.Task) { x.Kind = board.DraftTask }},
 		"a telephone call":     {false, func(x *board.Task) { x.Item.Step = desk.StepTelephone }},
 	} {
 		duty := board.Task{DutyView: a.Owed[1], Item: desk.Item{Cause: desk.CauseDuty}}

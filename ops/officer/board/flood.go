@@ -37,7 +37,7 @@ func FoldFloods(rows []AttackRow) (folded []AttackRow) {
 // Holds reports whether a task is only the wait, within its term, for a state of the flood to
 // acknowledge. The line of that state shows the wait. c may be nil.
 func (c *Flood) Holds(t *Task) bool {
-	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.ToCarry {
+	if c == nil || t.Item.Step != desk.StepWait || t.Late > 0 || t.Kind == CarryTask {
 		return false
 	}
 	var held uint64

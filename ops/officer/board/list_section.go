@@ -47,7 +47,7 @@ func (l *List) sectionOfTask(it *Item) Section {
 	t := it.Task
 	ringsForColleague := t.Action == 0 && (t.Class == hotline.DutyAcknowledge || t.Item.Step == desk.StepTelephone)
 	// The convention may allow days for the answer to an urgent request, but its author waits now.
-	canWait := l.ActBy(t) > l.now+soon && !t.Stop && !t.Urgency().IsUrgent()
+	canWait := l.ActBy(t) > l.now+soon && t.Kind != StopTask && !t.Urgency().IsUrgent()
 	isOwedByUs := t.Class != 0 && history.WhoOwes(t.Class) == history.OwedByUs || t.Item.Step == desk.StepWrite
 	switch {
 	case it.Rings && !ringsForColleague:
@@ -56,7 +56,7 @@ func (l *List) sectionOfTask(it *Item) Section {
 		return LaterSection
 	case it.isOwn:
 		return OursSection
-	case isOwedByUs, t.Signer != "", t.Item.Cause == desk.CauseDirector:
+	case isOwedByUs, t.Kind == DraftTask, t.Item.Cause == desk.CauseDirector:
 		return ColleagueSection
 	}
 	return WaitingSection
@@ -96,7 +96,7 @@ func PrecedenceOf(t *Task) hotline.Precedence {
 	timed := []hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert, hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}
 	isSetbackOrStep := t.Item.Cause != "" && t.Item.Cause != desk.CauseDuty || t.Item.Step == desk.StepTelephone
 	isUrgentForUs := t.Urgency().IsUrgent() && t.Item.Step != desk.StepWait
-	if t.Signer != "" || isSetbackOrStep || isUrgentForUs || slices.Contains(timed, t.Class) {
+	if t.Kind == DraftTask || isSetbackOrStep || isUrgentForUs || slices.Contains(timed, t.Class) {
 		return t.Precedence
 	}
 	return 0
@@ -143,11 +143,11 @@ func (l *List) isPressingBusiness(it Item) bool {
 
 // NeedsColleague reports whether a task is ours and presses, but this officer cannot do it.
 func NeedsColleague(t Task) bool {
-	ours := t.Signer != "" || t.Class != 0 && history.WhoOwes(t.Class) == history.OwedByUs || t.Item.Step == desk.StepWrite
+	ours := t.Kind == DraftTask || t.Class != 0 && history.WhoOwes(t.Class) == history.OwedByUs || t.Item.Step == desk.StepWrite
 	if step := casefile.Action(t.Item.Cause); step == casefile.Confirm || step == casefile.ConfirmEnd {
 		return false // We watch the traffic, and that can take days.
 	}
-	return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
+	return ours && t.Action == 0 && (t.Overdue || t.Kind == StopTask || t.Urgency().IsUrgent())
 }
 
 // CountOurTurn returns how many attacks, tasks and rows of business need this officer soon, without

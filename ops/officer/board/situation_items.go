@@ -20,7 +20,7 @@ func keepsItsEntry(it Item) bool {
 	isCall := t.Item.Step == desk.StepTelephone || t.Item.TakenBy != ""
 	isCorrection := t.Correction != nil || t.Corrected || step == casefile.Correct || step == casefile.CorrectOnward
 	spansCases := t.Item.AllCases && t.Count > 1
-	return it.Rings || t.Signer != "" || t.ToCarry || isSetback || isCall || isCorrection || spansCases
+	return it.Rings || t.Kind == DraftTask || t.Kind == CarryTask || isSetback || isCall || isCorrection || spansCases
 }
 
 // isSharedWait reports whether an item is the wait for one of several states about one statement.

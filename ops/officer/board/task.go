@@ -24,8 +24,24 @@ const (
 	SendAgain             // send a lost statement again, or give it up
 )
 
+// TaskKind says what a task is, and so which of its fields are set.
+type TaskKind uint8
+
+// The kinds of task.
+const (
+	ListedTask TaskKind = iota // a duty, a setback or a next step that our group lists; Item says which
+	StopTask                   // the duty to answer a request to stop traffic, which cannot wait for its deadline
+	DraftTask                  // a draft that waits for Signer
+	// CarryTask is to write an envelope for Peer, or to hand over File. With DutyAwait, the envelope
+	// has left this officer's outbox, or is in that of Item.Who.
+	CarryTask
+	LostTask     // a statement of this desk that the nodes have lost
+	BusinessTask // a row of open business for which we have no duty
+)
+
 // Task is one item that needs a person, or one open question. Class is zero unless it is a duty.
 type Task struct {
+	Kind TaskKind
 	desk.DutyView
 	// how many similar duties the task represents, and how many of them are overdue
 	Count, Late uint64
@@ -54,13 +70,8 @@ type Task struct {
 	Item    desk.Item
 	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
 	File    string // the path of an envelope that an officer must hand to Peer, or ""
-	// ToCarry is set if the task is to write an envelope for Peer, or to hand one over. With
-	// DutyAwait, the envelope has left this officer's outbox, or is in that of Item.Who.
-	ToCarry bool
-	// AlsoTo holds the other addressees for which the same is true of this statement.
+	// AlsoTo holds the other addressees of a CarryTask for which the same is true.
 	AlsoTo []hotline.Party `json:"-"`
-	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
-	Stop bool
 	// Correction is set if the task stands for Parts, the waiting statements of one correction.
 	// The drafts of a correction have only Parts.
 	Correction *casefile.Correction
@@ -72,7 +83,7 @@ type Task struct {
 	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step
 	// that rests, and 2 for a report that has more than an hour left.
 	Rank int
-	// Business is set if the task is a row of open business.
+	// Business is set for a BusinessTask, and for a duty to answer such a row.
 	Business *words.BusinessRow `json:"-"`
 }
 
@@ -152,6 +163,6 @@ func TaskOfLost(l *words.Lost) Task {
 	if l.Draft {
 		it.Cause = words.CauseDraftLost
 	}
-	return Task{DutyView: duty, Count: 1, Item: it, Header: l.Header, Action: SendAgain,
+	return Task{Kind: LostTask, DutyView: duty, Count: 1, Item: it, Header: l.Header, Action: SendAgain,
 		Retracted: l.Retracted, Command: "hotline retry " + l.ID.Short()}
 }

@@ -90,7 +90,9 @@ func DescribeTask(t *Task, now hotline.Time) {
 	if t.Header == nil {
 		return
 	}
-	t.Stop = t.Class == hotline.DutyReply && slices.Contains(t.Header.Requests, hotline.RequestStop)
+	if t.Class == hotline.DutyReply && slices.Contains(t.Header.Requests, hotline.RequestStop) {
+		t.Kind = StopTask
+	}
 	do := casefile.Action(t.Item.Cause)
 	if form, _ := do.Form(); form != 0 && t.Action != 0 {
 		about := casefile.Of(&hotline.Statement{ID: t.Subject, Header: *t.Header}, 0, nil)

@@ -23,7 +23,7 @@ func TaskName(p *words.Formatter, t *Task) string {
 	if t.Correction != nil && t.Class != hotline.DutyAcknowledge {
 		return taskName(p, t) + " · " + prose.OurCorrection(p.Book, p.PartyName(t.Peer))
 	}
-	isCorrectionDraft := t.Signer != "" && t.Parts != nil && t.Header != nil
+	isCorrectionDraft := t.Kind == DraftTask && t.Parts != nil && t.Header != nil
 	if isCorrectionDraft {
 		return taskName(p, t) + " · " + prose.OurCorrection(p.Book, p.PartyNames(t.Header.To))
 	}
@@ -49,18 +49,18 @@ func taskName(p *words.Formatter, t *Task) string {
 	}
 	addressees := append([]hotline.Party{t.Peer}, t.AlsoTo...)
 	switch {
-	case t.ToCarry && t.Class == hotline.DutyAwait && t.Item.Who == nil:
+	case t.Kind == CarryTask && t.Class == hotline.DutyAwait && t.Item.Who == nil:
 		return p.Text("console.carry-unanswered", "party", p.PartyNames(addressees))
-	case t.ToCarry && t.Class == hotline.DutyAwait:
+	case t.Kind == CarryTask && t.Class == hotline.DutyAwait:
 		return p.Text("console.carry-colleague", "party", p.PartyNames(addressees), "officer", strings.Join(t.Item.Who, ", "))
 	case t.AlsoTo != nil:
 		return p.Text("console.carry-give-each", "parties", p.PartyNames(addressees),
 			"id", t.Subject.Short(), "folder", prose.OneLine(filepath.Dir(t.File)))
 	case t.File != "":
 		return p.Text("console.carry-give", "party", party, "file", prose.OneLine(t.File))
-	case t.ToCarry:
+	case t.Kind == CarryTask:
 		return p.Text("console.carry-write", "party", party)
-	case t.Stop:
+	case t.Kind == StopTask:
 		return p.Text("attention.stop", "party", party)
 	case t.Correction != nil && t.Class == hotline.DutyAcknowledge:
 		return codebook.Sentence(p.Duty(t.Class)) + " · " + prose.CorrectionFrom(p.Book, party) + seat
@@ -74,9 +74,9 @@ func taskName(p *words.Formatter, t *Task) string {
 		return p.Text("attention.draft-late", "officer", t.Signer)
 	case t.Action == Release:
 		return p.Text("console.release")
-	case t.Signer != "":
+	case t.Kind == DraftTask:
 		return p.Text("console.wait-signature", "officer", t.Signer)
-	case t.Class == 0 && t.Business != nil && (t.Item.Step == desk.StepWait || t.Business.Count == nil):
+	case t.Kind == BusinessTask && (t.Item.Step == desk.StepWait || t.Business.Count == nil):
 		return t.Business.Name(p)
 	case t.Class == 0:
 		return p.Text("console.take-position")

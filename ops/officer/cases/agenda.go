@@ -39,7 +39,9 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *boar
 	for _, it := range words.AttentionFromStatus(status).Items {
 		t := s.newTask(&it.DutyRow)
 		t.Item, t.Command = it, courier.CommandToCarry(&s.Profile, &it.Duty)
-		t.ToCarry = t.Command != ""
+		if t.Command != "" {
+			t.Kind = board.CarryTask
+		}
 		kind, _ := casefile.Action(it.Cause).Form()
 		switch class := it.Duty.Class; {
 		case class == hotline.DutyAcknowledge || history.WhoOwes(class) == history.OnTheLine:
@@ -68,7 +70,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *boar
 			a.Alarms = append(a.Alarms, t)
 		case it.Rings && s.maySignFormFor(class):
 			a.Alarms = append(a.Alarms, t)
-		case t.ToCarry && s.MayTake(), s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
+		case t.Kind == board.CarryTask && s.MayTake(), s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
 			it.Step == desk.StepTelephone && s.isNamedBy(&it):
 			a.Tasks = append(a.Tasks, t)
 		default:
@@ -225,7 +227,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *board.Agenda, items map[hotli
 			continue
 		}
 		h := &d.Statement.Header
-		t := board.Task{Count: 1, Header: h, Body: d.Body,
+		t := board.Task{Kind: board.DraftTask, Count: 1, Header: h, Body: d.Body,
 			Signer: s.Author(codebook.Open(codebook.English), s.Party(), d.Next()),
 			DutyView: desk.DutyView{Subject: d.Statement.ID, Case: h.Case, Precedence: h.Precedence,
 				Status: h.Status, Opened: d.Since}}
@@ -290,7 +292,7 @@ func foldDraftedCorrections(tasks []board.Task, drafts []history.Draft) []board.
 // the task of the first request, if one is left.
 func foldDraftedFloods(tasks []board.Task) (folded []board.Task) {
 	isOfFlood := func(t *board.Task) bool {
-		return t.Signer != "" && t.Parts == nil && history.IsOfFlood(t.Header, t.Body)
+		return t.Kind == board.DraftTask && t.Parts == nil && history.IsOfFlood(t.Header, t.Body)
 	}
 	for _, t := range tasks {
 		n := slices.IndexFunc(folded, func(x board.Task) bool {

@@ -75,7 +75,7 @@ func (s *Reader) Business(ctx context.Context,
 // newBusiness returns the task of a statement about which we need to do nothing.
 func newBusiness(e *history.Entry, until hotline.Time) board.Task {
 	row := &words.BusinessRow{Header: new(e.Statement.Header), Body: e.Body, Until: until}
-	return board.Task{Count: 1, Header: row.Header, Body: e.Body, Quoted: e.Label(),
+	return board.Task{Kind: board.BusinessTask, Count: 1, Header: row.Header, Body: e.Body, Quoted: e.Label(),
 		Item: desk.Item{Step: desk.StepWait}, Business: row,
 		DutyView: desk.DutyView{Subject: e.ID, Case: e.Case, Peer: e.From, Precedence: e.Precedence,
 			Status: e.Status, Opened: e.Time}}

@@ -20,7 +20,7 @@ func (s *Reader) addLost(ctx context.Context, a, last *board.Agenda) {
 	lacksBody := false
 	for _, l := range a.Lost {
 		t := board.TaskOfLost(&l)
-		isSame := func(old board.Task) bool { return old.Action == board.SendAgain && old.Subject == l.ID }
+		isSame := func(old board.Task) bool { return old.Kind == board.LostTask && old.Subject == l.ID }
 		if last != nil {
 			if n := slices.IndexFunc(last.Alarms, isSame); n >= 0 {
 				t.Body = last.Alarms[n].Body

@@ -459,7 +459,7 @@ func (s *Reader) tightenByTask(ctx context.Context, r *board.Report, t *board.Ta
 		return nil
 	}
 	st := &hotline.Statement{Header: *t.Header}
-	if t.Signer == "" && t.Action != board.SendAgain {
+	if t.Kind != board.DraftTask && t.Kind != board.LostTask {
 		// The header of a task may lack the label, and never has that of a carried assessment.
 		var err error
 		if _, st, err = s.Conn.Find(ctx, t.Subject.String()); err != nil {

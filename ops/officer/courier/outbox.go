@@ -84,7 +84,7 @@ func ReadCarrying(ctx context.Context, s *query.Log, peers []desk.PeerView) (c C
 		}
 		for _, w := range slices.Backward(waiting) {
 			x := &w.Statement
-			t := board.Task{Count: 1, ToCarry: true,
+			t := board.Task{Kind: board.CarryTask, Count: 1,
 				File: files.find(hotline.EnvelopeHead{From: s.Party(), To: peer.Party, Precedence: x.Precedence}, x.ID),
 				DutyView: desk.DutyView{Class: hotline.DutyDeliver, Subject: x.ID, Peer: peer.Party,
 					Precedence: x.Precedence, Status: x.Status, Opened: w.Tendered}}

@@ -153,7 +153,7 @@ func (b *bed) draft(kind hotline.Kind, body hotline.Body, options ...hotlinetest
 	blind, plain, err := st.OpenSealed(b.XA.Sealing)
 	b.must(err)
 	b.node.drafts = append(b.node.drafts, &desk.DraftView{ID: st.ID, Raw: raw, Since: bedTime, Body: plain, Blind: blind[:]})
-	return board.Task{DutyView: desk.DutyView{Subject: st.ID}, Header: &h, Action: board.Release, Signer: "XA-R1"}
+	return board.Task{DutyView: desk.DutyView{Subject: st.ID}, Header: &h, Kind: board.DraftTask, Action: board.Release, Signer: "XA-R1"}
 }
 
 func labelled(label hotline.TLP) hotlinetest.Option { return func(h *hotline.Header) { h.TLP = label } }

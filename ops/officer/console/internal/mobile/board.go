@@ -97,7 +97,7 @@ func headingOf(e *entry, l *board.List, ladder *hotline.Ladder) heading {
 		return forColleague
 	case isUrgent && (t.Overdue || isSetback):
 		return whyPaged
-	case isOwn && (isUrgent || t.Stop) && (t.Class != 0 || e.Kind == board.BusinessItem):
+	case isOwn && (isUrgent || t.Kind == board.StopTask) && (t.Class != 0 || e.Kind == board.BusinessItem):
 		return ourTurn
 	case e.Follows:
 		return unlisted
@@ -123,7 +123,7 @@ func headingOfNotice(e *entry, officer string) heading {
 // hasBegun reports whether the ladder has begun to page for a duty of our party. Its later rungs
 // may page anybody.
 func hasBegun(l *hotline.Ladder, t *board.Task, now hotline.Time) bool {
-	if l == nil || len(l.Owing) == 0 || t.Deadline == 0 || !t.Class.Owned() && t.Signer == "" {
+	if l == nil || len(l.Owing) == 0 || t.Deadline == 0 || !t.Class.Owned() && t.Kind != board.DraftTask {
 		return false
 	}
 	return now >= t.Opened+(t.Deadline-t.Opened)*hotline.Time(l.Owing[0].Permille)/hotline.Deadline

@@ -113,7 +113,7 @@ func (w *rowWriter) task(ctx context.Context, t *board.Task) taskRow {
 		r.Step = f.Text("console.not-your-seat", "seat", f.Word(codebook.Seats, t.Seat.String()))
 	case t.Class == hotline.DutyAcknowledge && t.Action == 0:
 		r.Step = f.Text("console.not-yours")
-	case t.Action == board.SendAgain:
+	case t.Kind == board.LostTask:
 		r.Step = f.Text("mobile.task-at-desk", "task", f.Text("attention.resend"))
 	case t.Action == board.FillForm && part != nil:
 		r.Step = f.Text("mobile.task-at-desk", "task", r.name)

@@ -77,7 +77,7 @@ func (x *screen) has(kind ActKind) bool {
 // awaitsPeer reports whether the next step of a task is another state's.
 func awaitsPeer(t *board.Task) bool {
 	isTheirs := t.Item.Step == desk.StepWait || t.Item.TakenBy != "" || t.Class != 0 && history.WhoOwes(t.Class) != history.OwedByUs
-	return isTheirs && t.Peer != "" && t.Action == 0 && !t.ToCarry
+	return isTheirs && t.Peer != "" && t.Action == 0 && t.Kind != board.CarryTask
 }
 
 // asksForCall reports whether a task is one about which an officer telephones its state, or has.

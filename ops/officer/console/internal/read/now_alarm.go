@@ -62,7 +62,7 @@ type alarmContent struct {
 func newAlarmCard(r *web.Request, i *session.Session, t task, isFirst bool) alarmCard {
 	c := alarmCard{task: t, IsFirst: isFirst, CallsDirector: t.Item.Cause == desk.CauseDirector,
 		LinkLabel: r.Translate("details")}
-	if t.Case != nil && t.Signer == "" {
+	if t.Case != nil && t.Kind != board.DraftTask {
 		c.LinkLabel = r.Translate("open-case")
 	}
 	switch {
@@ -146,7 +146,7 @@ func (c *alarmCard) joinAcknowledgements(r *web.Request) {
 func (c *alarmCard) explainDuty(r *web.Request) {
 	switch {
 	case c.Deadline == 0:
-	case c.Signer != "":
+	case c.Kind == board.DraftTask:
 		c.Owed = r.Translate("release-by")
 	case c.Form != 0:
 		c.Owed = codebook.Sentence(session.DutyName(r.Formatter(), c.Class))
@@ -154,7 +154,7 @@ func (c *alarmCard) explainDuty(r *web.Request) {
 		c.Owed = r.Translate("owed")
 	}
 	switch {
-	case c.Signer == "":
+	case c.Kind != board.DraftTask:
 	case c.Stalled:
 		c.Kicker = c.Remedy
 	case c.Outdated:
@@ -166,7 +166,7 @@ func (c *alarmCard) explainDuty(r *web.Request) {
 	case !c.IsFirst || c.Form != 0 || c.Outdated || c.Stalled:
 	case c.IsHandover():
 		c.ActMeans = r.Translate("shift-take-means")
-	case c.Signer != "":
+	case c.Kind == board.DraftTask:
 		c.ActMeans = r.Translate("release-means")
 	default:
 		c.ActMeans = r.Translate("acknowledge-means")

@@ -201,7 +201,7 @@ func isNotHandedOver(it board.Item) bool {
 // addItem puts an item of the list into its part of the handover.
 func (s *shift) addItem(r *web.Request, i *session.Session, it *board.Item) {
 	switch t := it.Task; {
-	case t != nil && t.Signer != "":
+	case t != nil && t.Kind == board.DraftTask:
 		s.addDraft(r, i, t)
 	case isNotHandedOver(*it), s.isToldElsewhere(it):
 	case it.Kind == board.HitsItem:
@@ -245,7 +245,7 @@ func (s *shift) isToldElsewhere(it *board.Item) bool {
 	}
 	_, isStep := casefile.Action(t.Item.Cause).Form()
 	switch {
-	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "" || t.ToCarry:
+	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "" || t.Kind == board.CarryTask:
 		return false
 	case t.Item.Cause == desk.CauseDirector && t.Case != nil:
 		return true
@@ -510,7 +510,7 @@ func summarizeTask(r *web.Request, t *board.Task) string {
 	if t.Deadline != 0 {
 		about = append(about, summarizeDeadline(r, t.Deadline))
 	}
-	if t.Action == board.SendAgain { // the successor's desk does not know it
+	if t.Kind == board.LostTask { // the successor's desk does not know it
 		about = append(about, r.KindName(t.Header.Kind), p.PartyNames(t.Header.To), r.Isolate(t.Subject.Short()))
 	}
 	if about != nil {

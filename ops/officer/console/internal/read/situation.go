@@ -253,7 +253,7 @@ func (x *situationLayout) isOnPage(a *board.AttackRow) bool {
 // isTurnDraftedIn reports whether t is a draft of the statement that we must send next.
 func isTurnDraftedIn(a *board.AttackRow, t *board.Task) bool {
 	step, h := a.First.Step, t.Header
-	if t.Signer == "" || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {
+	if t.Kind != board.DraftTask || h == nil || step == nil || h.Kind != step.Form || !slices.Contains(h.To, step.Addressee()) {
 		return false
 	}
 	if h.Kind == hotline.KindReply {

@@ -123,7 +123,7 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []board.Task) {
 	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for n := range list {
 			if t := &list[n]; t.Case != nil && *t.Case == id {
-				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Stop {
+				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Kind == board.StopTask {
 					steps = append(steps, *t)
 				}
 			}

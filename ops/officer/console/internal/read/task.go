@@ -66,9 +66,9 @@ func newTask(r *web.Request, i *session.Session, of board.Task) task {
 		t.Folded = board.TaskName(p, &of)
 	}
 	addTrouble(r, i, &t)
-	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {
+	if of.Case != nil && of.Kind != board.DraftTask && of.Item.Cause != desk.CauseRefused {
 		t.Link = i.CaseURL(*of.Case)
-	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText &&
+	} else if of.Kind != board.DraftTask && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText &&
 		of.Item.Cause != desk.CauseRefused {
 		t.Link = i.PartyURL(of.Peer)
 	}
@@ -88,7 +88,7 @@ func newTask(r *web.Request, i *session.Session, of board.Task) task {
 	if of.Action == board.Release && !of.Outdated && !t.IsHandover() {
 		t.Report = r.Translate("waits-for-you")
 	}
-	if of.Stop {
+	if of.Kind == board.StopTask {
 		t.Report = board.TaskName(p, &of)
 	}
 	if of.Stalled || of.BlockedBy != "" {
@@ -170,7 +170,7 @@ func addChanges(r *web.Request, i *session.Session, t *task) {
 		t.Corrects = prose.Corrected(r.Book, t.Wrong)
 	case !t.Corrected && t.Wrong != nil:
 		t.Corrects = prose.TakenBack(r.Book, t.Wrong)
-	case t.Signer != "" && t.Parts != nil:
+	case t.Kind == board.DraftTask && t.Parts != nil:
 		t.Headline = prose.OurCorrection(r.Book, r.Formatter().PartyNames(t.Header.To))
 	}
 }
@@ -196,7 +196,7 @@ func addRetraction(r *web.Request, i *session.Session, t *task) {
 // place of a text that only repeats it.
 func addOutcomes(r *web.Request, t *task) {
 	h := t.Header
-	if h.Disposition == 0 && h.Confirms == 0 || t.Class != hotline.DutyAcknowledge && t.Signer == "" {
+	if h.Disposition == 0 && h.Confirms == 0 || t.Class != hotline.DutyAcknowledge && t.Kind != board.DraftTask {
 		return
 	}
 	t.Outcomes = headerBulletPoints(r, h)
@@ -235,7 +235,7 @@ func (t task) SignsAtOnce() bool {
 }
 
 // IsLost reports whether the task is about a statement that the nodes have lost.
-func (t task) IsLost() bool { return t.Action == board.SendAgain }
+func (t task) IsLost() bool { return t.Kind == board.LostTask }
 
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
@@ -254,7 +254,7 @@ func addCarrying(r *web.Request, t *task) {
 	switch p := r.Formatter(); {
 	case t.File != "":
 		t.Report, t.Remedy = board.TaskName(p, &t.Task), r.Translate("carry-remove")
-	case t.ToCarry && t.Command != "":
+	case t.Kind == board.CarryTask && t.Command != "":
 		t.Report = board.TaskName(p, &t.Task)
 		t.Remedy += " " + r.Translate("carry-command", "party", p.PartyName(t.Peer), "command", t.Command)
 	}

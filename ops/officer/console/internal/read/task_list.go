@@ -75,7 +75,7 @@ func newTaskRow(t task) taskRow {
 // newWaitRow returns the row of something that a colleague or another party has to do.
 func newWaitRow(r *web.Request, t task) taskRow {
 	row := newTaskRow(t)
-	if t.Trouble == "" && !t.Stop {
+	if t.Trouble == "" && t.Kind != board.StopTask {
 		row.Title = describeWait(r, &t)
 	}
 	if t.Header != nil && t.Report != t.Headline {
@@ -88,9 +88,9 @@ func newWaitRow(r *web.Request, t task) taskRow {
 func describeWait(r *web.Request, t *task) string {
 	party := r.Formatter().PartyName(t.Peer)
 	switch {
-	case t.Signer != "":
+	case t.Kind == board.DraftTask:
 		return r.Translate("wait-signature", "officer", t.Signer)
-	case t.ToCarry && t.Class == hotline.DutyAwait:
+	case t.Kind == board.CarryTask && t.Class == hotline.DutyAwait:
 		return board.TaskName(r.Formatter(), &t.Task)
 	case t.Class == hotline.DutyDeliver:
 		return r.Translate("wait-delivery", "party", party)

@@ -16,7 +16,7 @@ func (i *Session) WhoCanDo(t *board.Task) []string {
 	var names []string
 	switch {
 	case t.Action != 0 || t.BlockedBy != "":
-	case t.Signer != "":
+	case t.Kind == board.DraftTask:
 		names = []string{t.Signer}
 	case t.Class == hotline.DutyAcknowledge:
 		names = i.whoAcknowledges(t)

@@ -305,7 +305,7 @@ func (p *CachedStatus) PagedAt(t *board.Task) hotline.Time {
 	for _, e := range slices.Backward(p.Calls) {
 		isOwn := isAbout(&e, &desk.DutyRow{Duty: t.DutyView, Count: t.Count}) && e.Peer == t.Peer
 		h := t.Header
-		isDrafted := t.Signer != "" && e.Duty != 0 && e.Duty.FulfilledBy() == h.Kind && h.Re != nil && *h.Re == e.ID
+		isDrafted := t.Kind == board.DraftTask && e.Duty != 0 && e.Duty.FulfilledBy() == h.Kind && h.Re != nil && *h.Re == e.ID
 		if isOwn || isDrafted {
 			return e.Time
 		}

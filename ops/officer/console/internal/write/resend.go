@@ -35,7 +35,7 @@ func wordsOfLost(i *session.Session, id string) string {
 	if agenda == nil {
 		return ""
 	}
-	isIt := func(t board.Task) bool { return t.Action == board.SendAgain && t.Subject.String() == id }
+	isIt := func(t board.Task) bool { return t.Kind == board.LostTask && t.Subject.String() == id }
 	if n := slices.IndexFunc(agenda.Alarms, isIt); n >= 0 {
 		return history.TextOf(agenda.Alarms[n].Body)
 	}
