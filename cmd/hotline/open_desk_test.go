@@ -23,15 +23,15 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/cmd/hotline/internal/viewing"
-	"example.org/hotline/cmd/hotline/internal/watch"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/testnet/desktest"
 	"example.org/hotline/testnet/network"
 )
@@ -272,12 +272,9 @@ type listedItem struct {
 
 // list returns what is open now, as the list will have it after some time.
 func (d *openDesk) list(after time.Duration) (items []listedItem) {
-	v, err := d.session.Reader().StatusWithAllDuties(d.Context())
-	d.must(err)
-	o := d.session.Reader().Overview(d.Context(), v, nil)
-	watch.AddSlowParts(d.Context(), d.session, o, v)
-	v.Clock += hotline.Time(after.Milliseconds())
-	for _, it := range terminal.OpenItems(o, v).Items {
+	var o board.Overview
+	d.must(d.session.Reader().ReadBoard(d.Context(), &o, cases.BoardRequest{Parts: board.AllParts, Unsent: flood.UnsentOf(d.session)}))
+	for _, it := range o.List(o.Status.Clock + hotline.Time(after.Milliseconds())).Items {
 		items = append(items, listedItem{it.Kind.String(), it.Section.String(), it.TLP, it.Task})
 	}
 	return items

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/board"
-	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -151,7 +150,7 @@ var openItems = []openItem{
 // here, and none is calm while an item is ours.
 func TestEveryScreenKnowsEveryOpenItem(t *testing.T) {
 	// The type of the kinds is internal to ops, so the test takes it from some item.
-	kind := terminal.OpenItems(&board.Overview{Unsent: []board.UnsentList{{}}}, new(desk.StatusView)).Items[0].Kind
+	kind := board.Overview{Status: new(desk.StatusView), Unsent: []board.UnsentList{{}}}.List(0).Items[0].Kind
 	for kind = 0; kind.String() != ""; kind++ {
 		if !slices.ContainsFunc(openItems, func(x openItem) bool { return x.kind == kind.String() }) {
 			t.Errorf("openItems has no row for kind %d, %s", kind, kind)

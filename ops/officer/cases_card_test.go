@@ -33,7 +33,7 @@ func (d *memoryDesk) statusText() string {
 	_, rows := d.rows(new(cases.Index))
 	var out strings.Builder
 	sheet := terminal.NewSheet(&out, inEnglish().Book)
-	sheet.WriteAttacks(&board.Overview{Attacks: rows}, &d.status, func(*board.Task) string { return "" })
+	sheet.WriteAttacks(&board.Overview{Status: &d.status, Attacks: rows}, func(*board.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 

@@ -26,7 +26,7 @@ func TestRowSaysWhyAPartyCannotAnswer(t *testing.T) {
 		if text := plainRow(row, "XB"); !strings.Contains(text, f.Text(key, "party", "XA")) {
 			t.Errorf("%s: %+v", key, text)
 		}
-		l := board.NewList(&board.Overview{Attacks: []board.AttackRow{row}}, &desk.StatusView{Party: "XB"}, 1)
+		l := board.Overview{Status: &desk.StatusView{Party: "XB"}, Attacks: []board.AttackRow{row}}.List(1)
 		if len(l.Items) != 1 || l.IsCalm() != absence.HasLeft() {
 			t.Errorf("%s: calm is %v with %d items", key, l.IsCalm(), len(l.Items))
 		}

@@ -140,7 +140,7 @@ func TestWhichTasksARowTells(t *testing.T) {
 
 // plainRow returns all that the situation of one row tells a party.
 func plainRow(row board.AttackRow, self hotline.Party) (text string) {
-	l := board.NewList(&board.Overview{Attacks: []board.AttackRow{row}}, &desk.StatusView{Party: self}, 1)
+	l := board.Overview{Status: &desk.StatusView{Party: self}, Attacks: []board.AttackRow{row}}.List(1)
 	w := &board.Writer{Formatter: inEnglish()}
 	for _, line := range w.Plain(w.Write(board.New(l).Situations[0]), w.Clock) {
 		text += line.Text + "\n"

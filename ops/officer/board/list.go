@@ -103,9 +103,11 @@ func (l *List) Self() hotline.Party { return l.self }
 // Now returns the group's time at which the list was made.
 func (l *List) Now() hotline.Time { return l.now }
 
-// NewList makes the list from the parts that were read for a status. now is the group's time.
-func NewList(o *Overview, status *desk.StatusView, now hotline.Time) *List {
-	l := &List{Overview: o, self: status.Party, now: now}
+// List returns all that is open at a time of the group's clock. o must have a Status. The list has
+// a copy of o, whose Unread holds the failures of all parts.
+func (o Overview) List(now hotline.Time) *List {
+	o.Unread = o.Failures(AllParts)
+	l := &List{Overview: &o, self: o.Status.Party, now: now}
 	l.Items = Alarms(&o.Agenda, o.Attacks)
 	rows := FoldFloods(o.Attacks)
 	for n := range rows {
@@ -116,7 +118,7 @@ func NewList(o *Overview, status *desk.StatusView, now hotline.Time) *List {
 	for n := range o.Unsent {
 		l.add(Item{Kind: UnsentListItem, Unsent: &o.Unsent[n], Status: o.Unsent[n].Status})
 	}
-	l.addNotices(status)
+	l.addNotices()
 	for n := range o.Marked {
 		c := &o.Marked[n]
 		it := Item{Kind: MarkedCaseItem, Marked: c, Status: c.Marks[0].Status, Case: &c.ID}
@@ -296,10 +298,10 @@ func markFollowingReports(items []Item) {
 }
 
 // addNotices adds what the group lists and no task stands for.
-func (l *List) addNotices(status *desk.StatusView) {
-	hits := &desk.Item{Cause: desk.CauseHit, DutyRow: desk.DutyRow{Count: status.Triage}}
+func (l *List) addNotices() {
+	hits := &desk.Item{Cause: desk.CauseHit, DutyRow: desk.DutyRow{Count: l.Status.Triage}}
 	var notices []Item
-	items := words.AttentionFromStatus(status).Items
+	items := words.AttentionFromStatus(l.Status).Items
 	for n := range items {
 		x := &items[n]
 		it := Item{Kind: NoticeItem, Notice: x, Status: x.Duty.Status, Precedence: x.Duty.Precedence, Case: x.Duty.Case}
@@ -373,7 +375,7 @@ func (l *List) WithoutAlarms(isShown func(Task) bool) *List {
 func (l *List) ForHandover() *List { return l.Without(IsBesideHandover) }
 
 // Name says in one line what an item is, so that a screen can show a kind for which it has no
-// layout. It quotes no statement. An attack has [words.Formatter.AttackText].
+// layout. It quotes no statement. An attack has [TextOfRow].
 func (it *Item) Name(f *words.Formatter) string {
 	switch x := it.Notice; {
 	case it.Task != nil:

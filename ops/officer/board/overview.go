@@ -1,12 +1,50 @@
 package board
 
 import (
+	"slices"
+	"time"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/words"
 )
+
+// Overview holds all that is open at a desk, in the [Parts] in which cases.Reader.ReadBoard reads
+// it. Screens do not lay out the parts, but their [List].
+type Overview struct {
+	Status *desk.StatusView `json:"-"` // nil until our group has answered
+	At     time.Time        `json:"-"` // when Status was current, by this machine's clock
+	Drift  hotline.Time     `json:"-"` // how far that clock is behind the group's
+
+	Agenda
+
+	Marked    []words.MarkedCase // live cases that are disputed or late
+	MarkedCut bool               // the search for them ended early
+
+	Attacks     []AttackRow // those that go on, and those whose end we must pass on
+	UnreadCases int         // live cases that Attacks may lack
+
+	Business      []Task
+	OlderBusiness map[hotline.Party]int // how many older statements of each party were not read
+
+	Unsent []UnsentList // what this machine has still to send of a flood
+
+	Pending bool // a slow part is still being read, so empty lists prove nothing
+
+	readings [numParts]reading
+}
+
+// AttacksMayLag reports whether an attack may have begun or changed since Attacks was read.
+func (o *Overview) AttacksMayLag() bool {
+	if o.IsRead(AttacksPart) && o.LogSizeAt(AttacksPart) >= o.Status.Size {
+		return false
+	}
+	a := words.AttentionFromStatus(o.Status)
+	return len(a.Live) > 0 || slices.ContainsFunc(a.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
+}
 
 // Agenda is what is open at an officer's desk.
 type Agenda struct {
@@ -28,26 +66,6 @@ type Agenda struct {
 	// needs a context from desk.TrackStale.
 	Stale bool
 	Files map[hotline.CaseID]*casefile.File // the cases that were read for corrections
-}
-
-// Overview holds all that is open at a desk, in the parts in which it is read. Screens do not lay
-// out the parts: package board makes one list of them.
-type Overview struct {
-	Agenda
-	Marked    []words.MarkedCase // live cases that are disputed or late
-	MarkedCut bool               // the search for them ended early
-
-	// The other parts are slow to read, and no alarm may wait for them. So the caller adds them,
-	// and appends their errors to Unread.
-
-	// Attacks and UnreadCases are the results of cases.Reader.Attacks.
-	Attacks     []AttackRow
-	UnreadCases int
-	// Business and OlderBusiness are the results of cases.Reader.Business.
-	Business      []Task
-	OlderBusiness map[hotline.Party]int
-	Unsent        []UnsentList // what this machine has still to send of a flood
-	Pending       bool         // some of these parts are not read yet
 }
 
 // UnsentList is an act of this officer about a flood, with requests or lists of sources that are

@@ -67,7 +67,9 @@ func OfReport(r *Report) (*List, *Board) {
 			rows = append(rows, c.Rows...)
 		}
 	}
-	l := NewList(&r.Open, &r.Status, r.Made)
+	open := r.Open
+	open.Status = &r.Status
+	l := open.List(r.Made)
 	return l, Of(l, rows)
 }
 

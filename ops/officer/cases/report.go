@@ -25,11 +25,11 @@ const (
 
 // CaseReport returns the report of one case. It shows our internal notes only if notes is set.
 func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*board.Report, error) {
-	status, err := s.StatusWithAllDuties(ctx)
-	if err != nil {
+	r := &board.Report{Notes: notes}
+	if err := s.ReadBoard(ctx, &r.Open, BoardRequest{Parts: board.StatusPart}); err != nil {
 		return nil, err
 	}
-	r := &board.Report{Notes: notes}
+	status := r.Open.Status
 	if err := s.addReportCase(ctx, r, new(Index), id); err != nil {
 		return nil, err
 	}
@@ -45,14 +45,14 @@ func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) 
 	if err := s.narrowToCase(ctx, r, status, c); err != nil {
 		return nil, err
 	}
-	r.Open = board.Overview{Agenda: *s.Agenda(ctx, status, nil)}
+	s.ReadBoard(ctx, &r.Open, BoardRequest{Parts: board.AgendaPart})
 	for _, a := range c.AttackRows {
 		for _, row := range listedRows(board.RowsOf(&a)) {
 			row.Flood = a.Flood
 			r.Open.Attacks = append(r.Open.Attacks, row)
 		}
 	}
-	if err := s.addBusiness(ctx, r, status); err != nil {
+	if err := s.addBusiness(ctx, r); err != nil {
 		return nil, err
 	}
 	for _, tasks := range []*[]board.Task{&r.Open.Alarms, &r.Open.Tasks, &r.Open.Waits} {
@@ -96,13 +96,13 @@ func listedRows(rows []board.AttackRow) []board.AttackRow {
 	return slices.DeleteFunc(slices.Clone(rows), func(a board.AttackRow) bool { return !a.First.GoesOn() && a.Movers == nil })
 }
 
-func (s *Reader) addBusiness(ctx context.Context, r *board.Report, status *desk.StatusView) (err error) {
-	r.Open.Business, r.Open.OlderBusiness, err = s.Business(ctx, status)
-	if err != nil && fault.IsSingleStatementError(err) {
-		r.Open.Unread = append(r.Open.Unread, err)
-		return nil
+// addBusiness fails unless the business lacks only single statements.
+func (s *Reader) addBusiness(ctx context.Context, r *board.Report) error {
+	s.ReadBoard(ctx, &r.Open, BoardRequest{Parts: board.BusinessPart})
+	if err := cmp.Or(r.Open.Failures(board.BusinessPart)...); err != nil && !fault.IsSingleStatementError(err) {
+		return err
 	}
-	return err
+	return nil
 }
 
 // tasksOfCase returns the tasks of one case, without their statements: the report has the case's
@@ -178,17 +178,18 @@ func (s *Reader) narrowToCase(ctx context.Context, r *board.Report, status *desk
 // PeriodReport returns the report of the watch since a time: the cases that have moved, or are
 // disputed or late, what was said outside cases, and all that is open now.
 func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*board.Report, error) {
-	status, err := s.StatusWithAllDuties(ctx)
-	if err != nil {
+	r := &board.Report{Since: max(1, since), Notes: notes}
+	if err := s.ReadBoard(ctx, &r.Open, BoardRequest{Parts: board.StatusPart}); err != nil {
 		return nil, err
 	}
+	status := r.Open.Status
 	listed, err := s.Conn.List(ctx, &query.Filter{Since: since}, maxReportListed, 0)
 	if err != nil {
 		return nil, err
 	}
-	o := s.Overview(ctx, status, nil)
-	r := &board.Report{Since: max(1, since), Notes: notes, Open: *o, Incomplete: listed.More || o.MarkedCut}
-	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, o.Marked)); err != nil {
+	s.ReadBoard(ctx, &r.Open, BoardRequest{Parts: board.AgendaPart | board.MarksPart})
+	r.Incomplete = listed.More || r.Open.MarkedCut
+	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, r.Open.Marked)); err != nil {
 		return nil, err
 	}
 	// Only the whole case tells its stage for certain.
@@ -212,7 +213,7 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 		return nil, err
 	}
 	r.Incomplete = r.Incomplete || len(r.Talk) < len(talk)
-	if err := s.addBusiness(ctx, r, status); err != nil {
+	if err := s.addBusiness(ctx, r); err != nil {
 		return nil, err
 	}
 	return r, s.finishReport(ctx, r, status)

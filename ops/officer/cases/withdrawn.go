@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
@@ -56,19 +55,19 @@ type WithdrawnReader struct{ recent Recent }
 
 // Read returns the news since the oldest handover that is in force, of at least a day and at most a
 // week. open has the open attacks. If all is nil, Read lists the cases itself.
-func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, open *board.Overview, status *desk.StatusView,
+func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, open *board.Overview,
 	f *words.Formatter) Withdrawn {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	since := log.Time() - oneDay
-	for _, post := range status.Posts {
+	for _, post := range open.Status.Posts {
 		since = max(min(since, post.Since), log.Time()-lately)
 	}
 	reader, isListed := &Reader{Log: log}, true
 	if all == nil {
 		all, isListed = reader.IndexSince(ctx, since)
 	}
-	byCase, isRead := reader.WithdrawnAttacks(ctx, &r.recent, all, since, open.Attacks, status)
+	byCase, isRead := reader.WithdrawnAttacks(ctx, &r.recent, all, since, open.Attacks, open.Status)
 	l := Withdrawn{Incomplete: !isListed || !isRead}
 	w := &writer{Formatter: f, self: log.Party(), since: since, open: open}
 	for _, rows := range byCase {

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/testnet/far"
@@ -290,7 +291,7 @@ func TestSlowFetchHidesNoAttack(t *testing.T) {
 	abandoned, cancel := context.WithCancel(ctx)
 	cancel()
 	i.RefreshBackgroundData(abandoned)
-	if failed := i.CurrentStatus().Failed; failed != nil {
+	if failed := new(i.CurrentStatus()).Failures(board.AllParts); failed != nil {
 		t.Errorf("a second fetch ran during the first: %v", failed)
 	}
 

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"errors"
 	"html"
 	"strings"
 	"testing"
@@ -97,12 +98,10 @@ func (b *farBrowser) shows(path string, texts ...string) {
 	b.Helper()
 	var out strings.Builder
 	if r := b.session().Reader(); path == "status" {
-		v, err := r.StatusWithAllDuties(b.Context())
-		b.must(err)
-		o := r.Overview(b.Context(), v, nil)
-		o.Attacks, o.UnreadCases, err = r.Attacks(b.Context(), new(cases.Index), v)
-		b.must(err)
-		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*board.Task) string { return "" })
+		o := new(board.Overview)
+		b.must(r.ReadBoard(b.Context(), o, cases.BoardRequest{Parts: board.AllParts &^ (board.BusinessPart | board.UnsentPart)}))
+		b.must(errors.Join(o.Failures(board.AttacksPart)...))
+		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(o, func(*board.Task) string { return "" })
 	} else {
 		out.WriteString(html.UnescapeString(b.do(path, anyTrips, path).page))
 	}

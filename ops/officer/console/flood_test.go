@@ -1,6 +1,7 @@
 package console
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -122,12 +123,10 @@ func (b *bed) printStatus(s *officer.Session) string {
 	var out strings.Builder
 	ctx, act := desk.BeginAct(b.Context())
 	defer act.End()
-	v, err := s.Reader().StatusWithAllDuties(ctx)
-	b.must(err)
-	o := s.Reader().Overview(ctx, v, nil)
-	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(cases.Index), v)
-	b.must(err)
-	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*board.Task) string { return "" })
+	o := new(board.Overview)
+	b.must(s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.AllParts &^ (board.BusinessPart | board.UnsentPart)}))
+	b.must(errors.Join(o.Failures(board.AttacksPart)...))
+	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(o, func(*board.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 

@@ -165,6 +165,11 @@ func (st *store) removeOld(now time.Time) (err error) {
 	return err
 }
 
+// UnsentOf returns [Unsent] for a cases.BoardRequest.
+func UnsentOf(s *officer.Session) func(context.Context) ([]board.UnsentList, error) {
+	return func(ctx context.Context) ([]board.UnsentList, error) { return Unsent(ctx, s) }
+}
+
 // Unsent returns the acts that this machine has not completed, the oldest first. If there are none,
 // it sends no request.
 func Unsent(ctx context.Context, s *officer.Session) (list []board.UnsentList, err error) {

@@ -184,6 +184,9 @@ func (s *Profile) Party() hotline.Party { return hotline.Party(s.Settings.Party)
 // Directory returns our newest directory, or nil.
 func (s *Profile) Directory() *hotline.SignedDirectory { return s.Documents.Directory(s.Party()) }
 
+// Now returns this machine's clock.
+func (s *Profile) Now() time.Time { return s.now() }
+
 // Time returns this machine's clock in the unit of the protocol.
 func (s *Profile) Time() hotline.Time { return hotline.TimeOf(s.now()) }
 

@@ -20,11 +20,12 @@ type CommandFunc func(*board.Task) string
 // WriteOverview prints the status in the words and the order of the desk: what this officer must
 // do, the attacks that go on, what is disputed or late, what others must do, and last the lines and
 // the group.
-func (p *Sheet) WriteOverview(v *desk.StatusView, o *board.Overview, command CommandFunc) {
+func (p *Sheet) WriteOverview(o *board.Overview, command CommandFunc) {
+	v := o.Status
 	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 		p.Line(p.Text("attention.act-now"))
 	}
-	l := OpenItems(o, v)
+	l := o.List(v.Clock)
 	switch {
 	case l.IsCalm():
 		p.Line(p.Text("console.calm"))
@@ -32,7 +33,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *board.Overview, command Com
 		p.Line(p.Text("attention.for-colleague"))
 	}
 	// The status ends with the findings in full.
-	p.WriteList(l.Without(func(it board.Item) bool { return it.IsFinding() && it.Section != board.OursSection }), v, command)
+	p.WriteList(l.Without(func(it board.Item) bool { return it.IsFinding() && it.Section != board.OursSection }), command)
 	p.Line()
 	if p.Verbose {
 		p.WriteStatus(v)
@@ -47,15 +48,10 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *board.Overview, command Com
 
 func hasTask(it board.Item) bool { return it.Task != nil }
 
-// OpenItems returns the list of all that is open at the time of a status, for [Sheet.WriteList].
-func OpenItems(o *board.Overview, v *desk.StatusView) *board.List {
-	return board.NewList(o, v, v.Clock)
-}
-
 // WriteList prints every item of a list. The attacks have a heading of their own whoever has the
 // turn, and so have the cases that are disputed or late, and the business that rests.
-func (p *Sheet) WriteList(l *board.List, v *desk.StatusView, command CommandFunc) {
-	b := board.New(l)
+func (p *Sheet) WriteList(l *board.List, command CommandFunc) {
+	b, v := board.New(l), l.Status
 	section := func(heading string, sections ...board.Section) {
 		items := b.Rest.In(sections...)
 		for _, it := range b.Rest.InRows {

@@ -11,8 +11,8 @@ import (
 
 // WriteAttacks prints each attack of an overview with the commands of its tasks, and counts the
 // cases that were not read.
-func (p *Sheet) WriteAttacks(o *board.Overview, v *desk.StatusView, command CommandFunc) {
-	p.writeAttacks(board.New(OpenItems(o, v)), v, command)
+func (p *Sheet) WriteAttacks(o *board.Overview, command CommandFunc) {
+	p.writeAttacks(board.New(o.List(o.Status.Clock)), o.Status, command)
 }
 
 func (p *Sheet) writeAttacks(b *board.Board, v *desk.StatusView, command CommandFunc) {

@@ -142,7 +142,9 @@ func writeTasksAndOrderInbox(ctx context.Context, s *cli.Session, p *terminal.Sh
 		s.Warn(err)
 	}
 	s.CompareClocks(max(status.Time, s.Time())) // an idle log lags
-	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t board.Task) bool {
+	o := &board.Overview{Status: status}
+	s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.AgendaPart})
+	tasks := slices.DeleteFunc(o.Alarms, func(t board.Task) bool {
 		return t.Class == hotline.DutyAcknowledge || t.Action == 0 && t.Item.Step == desk.StepTelephone
 	})
 	if p.WriteTasks(p.Text("console.needs-you"), tasks, status, CommandFor); len(tasks) > 0 {

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/report"
@@ -79,9 +80,7 @@ func writePeriodReport(ctx context.Context, s *cli.Session, since hotline.Time, 
 	if err != nil {
 		return err
 	}
-	if r.Open.Unsent, err = flood.Unsent(ctx, s.Session); err != nil {
-		r.Open.Unread = append(r.Open.Unread, err)
-	}
+	s.Reader().ReadBoard(ctx, &r.Open, cases.BoardRequest{Parts: board.UnsentPart, Unsent: flood.UnsentOf(s.Session)})
 	return saveReport(s, r, f)
 }
 

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/terminal"
@@ -89,15 +90,12 @@ func fetchElsewhere(ctx context.Context, s *cli.Session, st *hotline.Statement, 
 	if !slices.ContainsFunc(list, isRetracted) {
 		return cases.Elsewhere{}
 	}
-	status, err := s.Reader().StatusWithAllDuties(ctx)
-	if err != nil {
+	o := new(board.Overview)
+	err := s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.StatusPart | board.AttacksPart})
+	if err != nil || !o.IsRead(board.AttacksPart) {
 		return cases.Elsewhere{Incomplete: true}
 	}
-	open, unread, err := s.Reader().Attacks(ctx, new(cases.Index), status)
-	if err != nil {
-		return cases.Elsewhere{Incomplete: true}
-	}
-	return cases.ElsewhereOf(*st.InCase(), st.Header.Status, list, open, unread)
+	return cases.ElsewhereOf(*st.InCase(), st.Header.Status, list, o.Attacks, o.UnreadCases)
 }
 
 // writeCaseExport prints all addresses of a statement's case in the format of another tool.

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/terminal"
@@ -85,11 +86,13 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 
 // printStatus prints the status. With endedSince, its JSON also has the situations.
 func printStatus(ctx context.Context, s *cli.Session, endedSince *hotline.Time) error {
-	asked := s.Time()
-	v, err := s.Reader().StatusWithAllDuties(ctx)
+	// Plain JSON has only the status, so the other parts are read where they are shown.
+	o := new(board.Overview)
+	err := s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.StatusPart})
 	if err != nil {
 		return err
 	}
+	v := o.Status
 	if v.Build, err = s.Client.Build(ctx); err != nil {
 		return err
 	}
@@ -107,15 +110,15 @@ func printStatus(ctx context.Context, s *cli.Session, endedSince *hotline.Time) 
 		addLost(ctx, s, object.(map[string]any))
 	}
 	if endedSince != nil {
-		object.(map[string]any)["situations"] = words.JSONValue(readSituations(ctx, s, v, *endedSince))
+		object.(map[string]any)["situations"] = words.JSONValue(readSituations(ctx, s, o, *endedSince))
 	}
 	return s.PrintJSONOrSheet(object, func(p *terminal.Sheet) {
-		o := readOverview(ctx, s, v)
+		readOpenItems(ctx, s, o)
 		writeWarningIfStale(ctx, p)
-		if text := cli.DescribeDrift(p.Book, s.Profile().DriftSince(asked, v), report); text != "" {
+		if text := cli.DescribeDrift(p.Book, o.Drift, report); text != "" {
 			p.Line(text)
 		}
-		p.WriteOverview(v, o, CommandFor)
+		p.WriteOverview(o, CommandFor)
 	})
 }
 
@@ -134,8 +137,8 @@ func addLost(ctx context.Context, s *cli.Session, status map[string]any) {
 
 // readSituations reads the situations for a program. A part that fails only warns, and the result
 // says that it is incomplete.
-func readSituations(ctx context.Context, s *cli.Session, v *desk.StatusView, endedSince hotline.Time) *board.Listing {
-	open := terminal.OpenItems(readOverview(ctx, s, v), v)
+func readSituations(ctx context.Context, s *cli.Session, o *board.Overview, endedSince hotline.Time) *board.Listing {
+	open := readOpenItems(ctx, s, o)
 	period, err := s.Reader().PeriodReport(ctx, endedSince, false)
 	if err != nil {
 		s.Warn(err)
@@ -152,14 +155,16 @@ func writeWarningIfStale(ctx context.Context, p *terminal.Sheet) {
 	}
 }
 
-// readOverview reads all that is open. A part that fails only warns.
-func readOverview(ctx context.Context, s *cli.Session, v *desk.StatusView) *board.Overview {
-	o := s.Reader().Overview(ctx, v, nil)
-	watch.AddSlowParts(ctx, s.Session, o, v)
-	for _, err := range o.Unread {
+// readOpenItems reads all that is open into an overview that has a status. A part that fails only
+// warns.
+func readOpenItems(ctx context.Context, s *cli.Session, o *board.Overview) *board.List {
+	s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.AllParts &^ board.StatusPart,
+		Unsent: flood.UnsentOf(s.Session), Timeout: watch.SlowPartsTimeout})
+	l := o.List(o.Status.Clock)
+	for _, err := range l.Unread {
 		s.Warn(err)
 	}
-	return o
+	return l
 }
 
 // WriteMarksAtHandover shows both officers of a handover all that is open, whatever its text says,
@@ -168,15 +173,15 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 	if k != hotline.KindHandover {
 		return
 	}
-	v, err := s.Reader().StatusWithAllDuties(ctx)
-	if err != nil {
+	o := new(board.Overview)
+	if err := s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.StatusPart}); err != nil {
 		s.Warn(err)
 		return
 	}
-	l := terminal.OpenItems(readOverview(ctx, s, v), v)
+	l := readOpenItems(ctx, s, o)
 	writeWarningIfStale(ctx, p)
-	p.WriteList(l.ForHandover(), v, CommandFor)
-	writeWithdrawn(p, new(cases.WithdrawnReader).Read(ctx, s.Log(), nil, l.Overview, v, p.Formatter()))
+	p.WriteList(l.ForHandover(), CommandFor)
+	writeWithdrawn(p, new(cases.WithdrawnReader).Read(ctx, s.Log(), nil, o, p.Formatter()))
 }
 
 func writeWithdrawn(p *terminal.Sheet, l cases.Withdrawn) {

@@ -5,14 +5,12 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/fault"
@@ -30,58 +28,52 @@ func hasKey(t board.Task) bool {
 		t.Item.Step == desk.StepTelephone && t.Item.Rings
 }
 
-// refreshAgenda reads the tasks of a status, and rings the bell if the most urgent of the alarms
-// without a key has changed.
-func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
-	old, failed := w.alarms, w.agenda != nil && len(w.agenda.Unread) > 0
-	o := w.Reader().Overview(ctx, status, w.agenda)
-	w.status, w.agenda = status, &o.Agenda
-	w.marked, w.markedCut = o.Marked, o.MarkedCut
+// quickParts are those that the watch reads before it rings.
+const quickParts = board.StatusPart | board.AgendaPart | board.MarksPart
+
+// readQuickParts reads the status and the tasks, and leaves the other parts to slowPartsLoop.
+func (w *Watch) readQuickParts(ctx context.Context) error {
+	hadFailed := w.overview.Failures(quickParts) != nil
+	if err := w.Reader().ReadBoard(ctx, &w.overview, cases.BoardRequest{Parts: quickParts}); err != nil {
+		return err
+	}
+
 	select {
 	case <-w.toRead: // an older status
 	default:
 	}
-	w.toRead <- status
-	if len(w.agenda.Unread) > 0 && !failed {
-		w.printLine("%s", prose.OneLine(fault.Explain(w.agenda.Unread[0]).Error()))
+	w.toRead <- w.overview.Status
+
+	if failures := w.overview.Failures(quickParts); failures != nil && !hadFailed {
+		w.printLine("%s", prose.OneLine(fault.Explain(failures[0]).Error()))
 	}
-	w.alarms = slices.DeleteFunc(slices.Clone(w.agenda.Alarms), hasKey)
+	return nil
+}
+
+// refreshAlarms rings the bell if the most urgent of the alarms without a key has changed.
+func (w *Watch) refreshAlarms() {
+	old := w.alarms
+	w.alarms = slices.DeleteFunc(slices.Clone(w.overview.Alarms), hasKey)
 	if len(w.alarms) > 0 && (len(old) == 0 || old[0].Subject != w.alarms[0].Subject) {
 		w.printAlarm()
 		w.ringBell()
 	}
 }
 
-// slowPartsTimeout keeps the reading of many cases over a slow line from holding up a screen.
-const slowPartsTimeout = 15 * time.Second
-
-// AddSlowParts adds to an overview the parts for which no alarm may wait, and why any is missing.
-func AddSlowParts(ctx context.Context, s *officer.Session, o *board.Overview, status *desk.StatusView) {
-	ctx, cancel := context.WithTimeout(ctx, slowPartsTimeout)
-	defer cancel()
-	var failed [3]error
-	var wg sync.WaitGroup
-	wg.Go(func() { o.Attacks, o.UnreadCases, failed[0] = s.Reader().Attacks(ctx, new(cases.Index), status) })
-	wg.Go(func() { o.Business, o.OlderBusiness, failed[1] = s.Reader().Business(ctx, status) })
-	o.Unsent, failed[2] = flood.Unsent(ctx, s)
-	wg.Wait()
-	for _, err := range failed {
-		if err != nil {
-			o.Unread = append(o.Unread, err)
-		}
-	}
-}
+// SlowPartsTimeout keeps the reading of many cases over a slow line from holding up a screen.
+const SlowPartsTimeout = 15 * time.Second
 
 // slowPartsPause is the least time between two readings of the slow parts.
 const slowPartsPause = 2 * time.Second
 
 // slowPartsLoop reads the slow parts for each new status until ctx ends.
 func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- board.Overview) {
+	var slow board.Overview
 	for {
 		select {
-		case status := <-w.toRead:
-			var slow board.Overview
-			AddSlowParts(ctx, w.Session, &slow, status)
+		case slow.Status = <-w.toRead:
+			w.Reader().ReadBoard(ctx, &slow, cases.BoardRequest{Parts: board.SlowParts,
+				Unsent: flood.UnsentOf(w.Session), Timeout: SlowPartsTimeout})
 			sendUnlessCanceled(ctx, results, slow)
 			timing.Sleep(ctx, slowPartsPause)
 		case <-ctx.Done():
@@ -92,8 +84,7 @@ func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- board.Overview
 
 // retractedMark returns what follows the name of a statement that is retracted or corrected, or "".
 func (w *Watch) retractedMark(id hotline.ID) string {
-	a := cmp.Or(w.agenda, new(board.Agenda))
-	for _, t := range slices.Concat(a.Alarms, a.Waits) {
+	for _, t := range slices.Concat(w.overview.Alarms, w.overview.Waits) {
 		switch {
 		case t.Subject != id:
 		case t.Retracted:
@@ -122,23 +113,23 @@ func (w *Watch) printAlarm() {
 
 // listLines returns all that has no key, in at most room lines. If it is cut, the last one says so.
 func (s *Screen) listLines(width, room int) []string {
-	if s.agenda == nil || room < 2 {
+	if s.overview.Status == nil || room < 2 {
 		return nil
 	}
 	var out strings.Builder
-	p, now := s.newPrinter(&out), *s.status
-	p.Columns, now.Clock = width, s.groupTime()
-	o := s.slow
-	o.Agenda, o.Marked, o.MarkedCut = *s.agenda, s.marked, s.markedCut
-	p.WriteList(terminal.OpenItems(&o, &now).WithoutAlarms(hasKey), &now, s.CommandFor)
-	for _, err := range s.slow.Unread {
+	p, o := s.newPrinter(&out), s.overview
+	p.Columns = width
+	o.Status = new(*o.Status)
+	o.Status.Clock = s.groupTime() // deadlines count down between two reads
+	p.WriteList(o.List(o.Status.Clock).WithoutAlarms(hasKey), s.CommandFor)
+	for _, err := range o.Failures(board.SlowParts) {
 		p.Line(prose.OneLine(fault.Explain(err).Error()))
 	}
 	if out.Len() == 0 {
 		return nil
 	}
 	lines := terminal.Wrap(strings.TrimRight(out.String(), "\n"), width)
-	if len(lines) >= room || s.agenda.More > 0 {
+	if len(lines) >= room || s.overview.More > 0 {
 		lines = append(lines[:min(len(lines), room-2)], "…  "+p.Isolate(codebook.Command(p.Book, "hotline status")))
 	}
 	return append(lines, "")

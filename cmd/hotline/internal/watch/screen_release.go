@@ -99,7 +99,7 @@ func (s *Screen) releaseOpenFlood(ctx context.Context) (string, error) {
 // one has changed.
 func (w *Watch) refreshDrafts() {
 	old := w.drafts
-	w.drafts = slices.DeleteFunc(slices.Clone(w.agenda.Alarms),
+	w.drafts = slices.DeleteFunc(slices.Clone(w.overview.Alarms),
 		func(t board.Task) bool { return t.Action != board.Release || t.Outdated })
 	if len(w.drafts) > 0 && (len(old) == 0 || old[0].Subject != w.drafts[0].Subject) {
 		w.printDraft()

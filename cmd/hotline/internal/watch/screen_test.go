@@ -164,7 +164,7 @@ func TestLockedWatchRecordsNoCall(t *testing.T) {
 	w.Refresh(t.Context())
 	record := func(more ...string) {
 		w.calls = []desk.Item{{DutyRow: (&desk.DutyView{Peer: "XB"}).Row()}}
-		w.status = new(desk.StatusView)
+		w.overview.Status = new(desk.StatusView)
 		for _, key := range append([]string{"t", "\r"}, more...) {
 			w.screen.HandleInput(t.Context(), key)
 		}
@@ -250,14 +250,16 @@ func TestWatchListsAttacks(t *testing.T) {
 	for n := range many {
 		many[n].ID.ID[0] = byte(n)
 	}
+	failed := board.Overview{Status: new(desk.StatusView)}
+	failed.NoteRead(board.AttacksPart, desk.ErrNoAnswer)
 	for want, list := range map[string]board.Overview{
 		"from XB against XA":     {Attacks: []board.AttackRow{row}},
 		"Waiting for XB":         {Attacks: []board.AttackRow{row}},
 		"…  hotline status":      {Attacks: many},
 		"More attacks may go on": {UnreadCases: 1},
-		desk.ErrNoAnswer.Error(): {Agenda: board.Agenda{Unread: []error{desk.ErrNoAnswer}}},
+		desk.ErrNoAnswer.Error(): failed,
 	} {
-		w.slow = list
+		w.overview.Take(&list, board.SlowParts)
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {
 			t.Errorf("no %q in:\n%s", want, frame)
 		}

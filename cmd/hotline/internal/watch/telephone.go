@@ -50,7 +50,7 @@ func (w *Watch) printCall() {
 // askToTake asks whether the officer has telephoned the peer of the most urgent item.
 func (s *Screen) askToTake() {
 	if len(s.calls) > 0 && s.Profile().MayTake() {
-		s.panel, s.taking, s.takingSeen = panelTake, s.calls[0], s.status.Clock
+		s.panel, s.taking, s.takingSeen = panelTake, s.calls[0], s.overview.Status.Clock
 	}
 }
 

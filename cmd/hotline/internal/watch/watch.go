@@ -65,22 +65,16 @@ type Watch struct {
 	Desk
 	screen *Screen // nil in line mode, which prints one line per event
 
-	open   []desk.DutyView  // for each element of rows, its first duty to acknowledge
-	rows   []desk.DutyRow   // statements awaiting our acknowledgement, most urgent first
-	count  uint64           // total number of statements awaiting our acknowledgement
-	drafts []board.Task     // drafts awaiting this officer's signature, most urgent first
-	agenda *board.Agenda    // all tasks, kept so that their statements are read only once
-	status *desk.StatusView // the source of agenda
-	alarms []board.Task     // what else rings for this officer, such as a call for the director
-	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
+	open   []desk.DutyView // for each element of rows, its first duty to acknowledge
+	rows   []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
+	count  uint64          // total number of statements awaiting our acknowledgement
+	drafts []board.Task    // drafts awaiting this officer's signature, most urgent first
+	alarms []board.Task    // what else rings for this officer, such as a call for the director
+	calls  []desk.Item     // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
-	// marked and markedCut are read with agenda.
-	marked    []words.MarkedCase
-	markedCut bool
-	// slow holds the parts of the screen's list that slowPartsLoop reads for the newest status in
-	// toRead.
-	slow   board.Overview
-	toRead chan *desk.StatusView
+	// overview holds all that is open. slowPartsLoop reads its slow parts for the status in toRead.
+	overview board.Overview
+	toRead   chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
@@ -140,7 +134,8 @@ func (w *Watch) Run(ctx context.Context) error {
 				w.ringBell()
 			}
 			w.lost = err
-		case w.slow = <-slow:
+		case parts := <-slow:
+			w.overview.Take(&parts, board.SlowParts)
 		case <-tick.C:
 			// No event reports a finding, or that a draft or a reject has expired.
 			if w.stale || w.lost == nil && timing.Between(w.asked, w.Now()) >= ringEvery {
@@ -231,20 +226,19 @@ func (w *Watch) Refresh(ctx context.Context) {
 	ctx, act := desk.BeginAct(desk.TrackStale(ctx)) // an earlier stale answer no longer counts
 	defer act.End()
 	w.current = false
-	asked := w.Time()
 	w.asked = w.Now()
-	v, err := w.Reader().StatusWithAllDuties(ctx)
-	if err != nil {
+	if err := w.readQuickParts(ctx); err != nil {
 		w.printError("no-status", err)
 		return
 	}
+	v := w.overview.Status
 	w.rows, w.count = words.WaitingRows(v)
-	w.open, w.drift, w.stale = nil, w.Profile().DriftSince(asked, v), false
+	w.open, w.drift, w.stale = nil, w.overview.Drift, false
 	for _, row := range w.rows {
 		w.open = append(w.open, row.Duty)
 	}
-	w.refreshAgenda(ctx, v)
-	w.current = !w.agenda.Stale
+	w.refreshAlarms()
+	w.current = !w.overview.Stale
 	w.refreshDrafts()
 	w.refreshCalls(ctx, v)
 	if w.screen != nil {

@@ -52,7 +52,7 @@ func (s *Site) readAddresses(ctx context.Context, state *State, in *hotline.Case
 		return !s.mayShow(x.TLP) || x.Listings != nil && slices.ContainsFunc(x.Listings.Addresses(), isAbove)
 	})
 	a.others = cases.ElsewhereOf(c.ID, c.Status, a.listings, compared, state.UnreadCases)
-	a.others.Incomplete = a.others.Incomplete || len(compared) < len(others) || a.withheld || !state.AttacksRead
+	a.others.Incomplete = a.others.Incomplete || len(compared) < len(others) || a.withheld || !state.IsRead(board.AttacksPart)
 	return a
 }
 

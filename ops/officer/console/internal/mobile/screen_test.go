@@ -24,7 +24,7 @@ func (b *bed) goTo(from *screen, key string) *screen {
 
 // situationsOf returns the situations of XA in some attacks.
 func situationsOf(rows ...board.AttackRow) []*board.Situation {
-	return board.Of(board.NewList(new(board.Overview), &desk.StatusView{Party: "XA"}, bedTime), rows).Attacks()
+	return board.Of(board.Overview{Status: &desk.StatusView{Party: "XA"}}.List(bedTime), rows).Attacks()
 }
 
 // Promise: the site opens at an alarm that it can answer, unless that would hide a more urgent one.
@@ -156,7 +156,7 @@ func TestTrialSaysWhatTheTelephoneCanDo(t *testing.T) {
 		if !slices.EqualFunc(lines, want, func(line string, k codebook.Key) bool { return line == english().Text(k) }) {
 			t.Errorf("%q, want %q", lines, want)
 		}
-		if known := b.desk.state.CurrentStatus(); known.Status == nil || !known.AttacksRead {
+		if known := b.desk.state.CurrentStatus(); known.Status == nil || !known.IsRead(board.AttacksPart) {
 			t.Error("the desk has not asked the node again")
 		}
 	}

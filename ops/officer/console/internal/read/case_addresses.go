@@ -47,7 +47,7 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *board.Case) *traff
 	facts := cmp.Or(history.IncidentFactsOf(e.Body), new(hotline.Facts))
 	known := i.CurrentStatus()
 	others := cases.ElsewhereOf(c.ID, c.Status, c.Addresses, known.Attacks, known.UnreadCases)
-	others.Incomplete = others.Incomplete || !known.AttacksRead
+	others.Incomplete = others.Incomplete || !known.IsRead(board.AttacksPart)
 	s := &trafficSummary{Entry: e, Omitted: history.TrafficOf(e.Body).Omitted, Ticket: facts.Ticket,
 		Truncated: c.AddressesCut, Advice: others.Advice(r.Formatter(), c.Addresses)}
 	for _, a := range others.Attacks {

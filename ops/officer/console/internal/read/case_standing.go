@@ -101,7 +101,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 // own for all that is owed in this case, and for its votes.
 func (p threadOfCase) situations(r *web.Request, i *session.Session) (rows []*situationRow) {
 	status := i.CurrentStatus()
-	l := board.NewList(new(board.Overview), &desk.StatusView{Party: i.Party()}, r.Now())
+	l := board.Overview{Status: &desk.StatusView{Party: i.Party()}}.List(r.Now())
 	if status.Status != nil {
 		l = status.OpenItems(r.Site.Now())
 	}

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/fault"
@@ -38,9 +39,7 @@ func printShift(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if made.Open.Unsent, err = flood.Unsent(r.Context(), i.Session); err != nil {
-		made.Open.Unread = append(made.Open.Unread, err)
-	}
+	i.Reader().ReadBoard(r.Context(), &made.Open, cases.BoardRequest{Parts: board.UnsentPart, Unsent: flood.UnsentOf(i.Session)})
 	return pageToPrint(r, made)
 }
 

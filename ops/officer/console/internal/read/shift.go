@@ -133,16 +133,12 @@ func ProposeHandover(r *web.Request, i *session.Session) *HandoverProposal {
 
 // readLaggingParts reads now what the background may not have yet, since a handover must lack
 // nothing.
-func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatus) (err error) {
-	if !p.AttacksRead || p.AttacksMayLag() {
-		if p.Attacks, p.UnreadCases, err = i.Reader().Attacks(r.Context(), &i.Cases, p.Status); err != nil {
-			return err
-		}
-		p.NoteAttacksRead()
+func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatus) error {
+	request := cases.BoardRequest{Parts: board.BusinessPart, Index: &i.Cases}
+	if !p.IsRead(board.AttacksPart) || p.AttacksMayLag() {
+		request.Parts |= board.AttacksPart
 	}
-	if p.Business, p.OlderBusiness, err = i.Reader().Business(r.Context(), p.Status); err != nil {
-		return err
-	}
+	i.Reader().ReadBoard(r.Context(), &p.Overview, request)
 	return query.CheckCurrent(r.Context())
 }
 
@@ -165,7 +161,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 			s.Business.add(row)
 		}
 	}
-	s.Withdrawn = readWithdrawn(r, i, l.Overview, p.Status)
+	s.Withdrawn = readWithdrawn(r, i, l.Overview)
 	for _, c := range s.Withdrawn.Cases {
 		s.quote(c.Label)
 	}
@@ -182,11 +178,11 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	return s
 }
 
-func readWithdrawn(r *web.Request, i *session.Session, open *board.Overview, status *desk.StatusView) cases.Withdrawn {
+func readWithdrawn(r *web.Request, i *session.Session, open *board.Overview) cases.Withdrawn {
 	if !i.FindCases(cases.CaseFilter{}, 0).Whole { // as just after the desk has started
-		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, status, r.Formatter())
+		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, r.Formatter())
 	}
-	return i.Withdrawn.Read(r.Context(), i.Log(), &i.Cases, open, status, r.Formatter())
+	return i.Withdrawn.Read(r.Context(), i.Log(), &i.Cases, open, r.Formatter())
 }
 
 // isNotHandedOver reports whether the next shift need not hear of an item. Beside what no handover

@@ -64,7 +64,7 @@ func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
 	lines, list := listCases(i, cases.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
 	p.Business.ID = "business"
-	open := board.NewList(&board.Overview{Business: businessWith(i, party)}, &desk.StatusView{Party: i.Party()}, r.Now())
+	open := board.Overview{Status: &desk.StatusView{Party: i.Party()}, Business: businessWith(i, party)}.List(r.Now())
 	for _, s := range board.New(open).Situations {
 		p.Business.add(newSituationLayout(r, i, open).row(s))
 	}

@@ -1,7 +1,6 @@
 package read
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -189,11 +188,10 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 	d := &list[n]
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine: d.Next() == i.Self.Key.ID()}
-	if a := i.CurrentStatus().Agenda; a != nil {
-		for _, t := range slices.Concat(a.Alarms, a.Tasks) {
-			if t.Stalled && t.Subject == d.Statement.ID {
-				f.Stalled, f.Mine = board.TaskName(r.Formatter(), &t)+".", false
-			}
+	a := i.CurrentStatus().Agenda
+	for _, t := range slices.Concat(a.Alarms, a.Tasks) {
+		if t.Stalled && t.Subject == d.Statement.ID {
+			f.Stalled, f.Mine = board.TaskName(r.Formatter(), &t)+".", false
 		}
 	}
 	if isStalled := f.Stalled != ""; isStalled || slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID()) {
@@ -225,7 +223,7 @@ func deliverySteps(r *web.Request, i *session.Session, it *desk.InboxItem) (step
 		return steps
 	}
 	i.RefreshIfSigned(r.Context())
-	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(board.Agenda)).Tasks {
+	for _, t := range i.CurrentStatus().Agenda.Tasks {
 		if t.File != "" && t.Subject == it.ID {
 			steps = append(steps, deliveryStep{Party: t.Peer, Text: board.TaskName(r.Formatter(), &t), CSSClass: "current"})
 		}

@@ -119,7 +119,7 @@ func (c caseLine) ShowsState() bool { return c.State != words.CaseSettled || c.S
 
 // stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
 func stepsIn(i *session.Session, id hotline.CaseID) (steps []board.Task) {
-	a := cmp.Or(i.CurrentStatus().Agenda, new(board.Agenda))
+	a := i.CurrentStatus().Agenda
 	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for n := range list {
 			if t := &list[n]; t.Case != nil && *t.Case == id {

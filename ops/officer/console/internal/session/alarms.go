@@ -47,10 +47,9 @@ func (a *Alarm) summarySentence(b *codebook.Book) string {
 // Alarms returns the alarms of all conventions, the most urgent first.
 func (s Set) Alarms() (list []Alarm) {
 	for _, i := range s.Current() {
-		if p := i.CurrentStatus(); p.Agenda != nil {
-			for _, it := range board.Alarms(p.Agenda, p.Attacks) {
-				list = append(list, Alarm{Task: *it.Task, Section: it.Section, Flood: it.Flood, In: i})
-			}
+		p := i.CurrentStatus()
+		for _, it := range board.Alarms(&p.Agenda, p.Attacks) {
+			list = append(list, Alarm{Task: *it.Task, Section: it.Section, Flood: it.Flood, In: i})
 		}
 	}
 	if len(s) > 1 { // A flood under one convention must not hide a warning under another.
@@ -130,7 +129,7 @@ func (s Set) CurrentAlarmSoundState(translations *codebook.Book) (a AlarmSoundSt
 			a.Ring, a.Reason = board.RingSlow, translations.Text("console.group-lost", "instrument", i.Name)
 			a.Causes = append(a.Causes, "lost-"+i.Name)
 		}
-		if p.Agenda != nil {
+		if p.Status != nil {
 			a.Waiting += p.OpenItems(i.Now()).CountOurTurn()
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/planner"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/words"
@@ -81,6 +82,9 @@ func (i *Session) fetchBackgroundDataLoop(ctx context.Context) {
 	}
 }
 
+// backgroundParts are the parts of the overview for which no alarm waits.
+const backgroundParts = board.MarksPart | board.SlowParts
+
 // RefreshBackgroundData updates the slow part of the cached status, if a node answers.
 // Concurrent calls take turns, or a slow one would overwrite the result of a later one.
 func (i *Session) RefreshBackgroundData(ctx context.Context) {
@@ -94,19 +98,25 @@ func (i *Session) RefreshBackgroundData(ctx context.Context) {
 	if p.Status == nil || !p.isReachable() {
 		return
 	}
-	next := i.current.Load().fetchBackgroundData(ctx, &p)
+	newest := i.current.Load()
+	// The error is ignored, because not every role may read the ladder.
+	ladder, _ := newest.Connection().Ladder(ctx)
+	open := newest.readBackgroundParts(ctx, p.Overview)
+	next := newest.fetchBackgroundData(ctx, &p)
+	next.Ladder = ladder
+
 	i.mu.Lock()
 	if p.number < i.attacksFrom { // RefreshAttacks has overtaken this fetch.
-		next.Attacks, next.UnreadCases = i.cached.Attacks, i.cached.UnreadCases
-		next.attacksSize = i.cached.attacksSize
+		open.Take(&i.cached.Overview, board.AttacksPart)
 	} else {
 		i.attacksFrom = p.number
 	}
+	i.cached.Take(&open, backgroundParts)
 	i.cached.backgroundData = next
 	i.mu.Unlock()
+
 	mayTurnCalm := len(p.Attacks) == 0 && p.AttacksMayLag()
-	p.attacksSize, p.markedSize = next.attacksSize, next.markedSize // which change no other view
-	if mayTurnCalm || !reflect.DeepEqual(next, p.backgroundData) {
+	if mayTurnCalm || open.Differs(&p.Overview, backgroundParts) || !reflect.DeepEqual(next, p.backgroundData) {
 		i.changed()
 	}
 }
@@ -118,42 +128,42 @@ func (i *Session) RefreshAttacks(ctx context.Context) {
 	if p.Status == nil || !p.isReachable() {
 		return
 	}
-	attacks, unread, err := i.Reader().Attacks(ctx, &i.Cases, p.Status)
+	i.Reader().ReadBoard(ctx, &p.Overview, cases.BoardRequest{Parts: board.AttacksPart, Index: &i.Cases})
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if err == nil && p.number >= i.attacksFrom {
+	if p.IsRead(board.AttacksPart) && p.number >= i.attacksFrom {
 		i.attacksFrom = p.number
-		i.cached.Attacks = attacks
-		i.cached.UnreadCases = unread
-		i.cached.attacksSize = p.Status.Size
+		i.cached.Take(&p.Overview, board.AttacksPart)
 	}
 }
 
-// fetchBackgroundData fetches the background data. It reads the open business again only after an
-// event that can change it, or when a question has closed.
-func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) backgroundData {
-	b := backgroundData{Business: p.Business, OlderBusiness: p.OlderBusiness, Notebooks: p.Notebooks,
-		UnseenDesks: p.UnseenDesks, attacksSize: p.Status.Size}
-	// The error is ignored, because not every role may read the ladder.
-	b.Ladder, _ = i.Connection().Ladder(ctx)
-	var err error
-	b.Attacks, b.UnreadCases, err = i.Reader().Attacks(ctx, &i.Cases, p.Status)
-	b.AttacksRead = err == nil
-	if err != nil {
-		b.Attacks, b.Failed = p.Attacks, append(b.Failed, err)
+// businessTimeout keeps the first reading of a long log from holding up the attacks. The next
+// reading goes on where it has stopped.
+const businessTimeout = 15 * time.Second
+
+// readBackgroundParts returns an overview in which backgroundParts are up to date. It reads the open
+// business again only after an event that can change it, or when a question has closed.
+func (i *Session) readBackgroundParts(ctx context.Context, o board.Overview) board.Overview {
+	r := cases.BoardRequest{Parts: board.AttacksPart | board.UnsentPart, Index: &i.Cases, Unsent: flood.UnsentOf(i.Session)}
+	// A new mark is an entry of the log, but an old one also ends with time.
+	if o.LogSizeAt(board.MarksPart) != o.Status.Size || o.Marked != nil || o.MarkedCut {
+		r.Parts |= board.MarksPart
 	}
+	i.Reader().ReadBoard(ctx, &o, r)
+
+	hasClosed := func(t board.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
+	if !i.counted.Swap(true) || !o.IsRead(board.BusinessPart) || slices.ContainsFunc(o.Business, hasClosed) {
+		i.Reader().ReadBoard(ctx, &o, cases.BoardRequest{Parts: board.BusinessPart, Timeout: businessTimeout})
+	}
+	return o
+}
+
+// fetchBackgroundData fetches what screens show beside the open items, except the ladder.
+func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) backgroundData {
+	b := backgroundData{Notebooks: p.Notebooks, UnseenDesks: p.UnseenDesks}
+	var err error
 	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, words.PartiesToTelephone(p.Status)); err != nil {
 		b.Failed = append(b.Failed, err)
-	}
-	if b.UnsentLists, err = flood.Unsent(ctx, i.Session); err != nil {
-		b.Failed = append(b.Failed, err)
-	}
-	// A new mark is an entry of the log, but an old one also ends with time.
-	b.markedSize = p.markedSize
-	if p.markedSize != p.Status.Size || p.Marked != nil || p.MarkedCut {
-		o := i.Reader().MarkedCases(ctx, p.Status)
-		b.Marked, b.MarkedCut, b.markedSize = o.Marked, o.MarkedCut, p.Status.Size
-		b.Failed = append(b.Failed, o.Unread...)
 	}
 	if b.LineTests, err = i.fetchLineTests(ctx, p.LineTests); err != nil {
 		b.Failed = append(b.Failed, err)
@@ -166,9 +176,7 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 			i.readinessAt = time.Now()
 		}
 	}
-	if p.Agenda != nil {
-		b.Subjects = i.prefetchCaseTitleSources(ctx, p.Agenda.Alarms)
-	}
+	b.Subjects = i.prefetchCaseTitleSources(ctx, p.Alarms)
 	if p.Status.Triage > 0 && i.Profile().MayTriage() {
 		hits, _, err := i.Reader().Hits(ctx)
 		if err != nil {
@@ -183,13 +191,6 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 			b.Failed = append(b.Failed, err)
 		}
 	}
-	hasClosed := func(t board.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
-	if !i.counted.Swap(true) || slices.ContainsFunc(p.Business, hasClosed) {
-		if err := i.readBusiness(ctx, &b, p.Status); err != nil {
-			i.counted.Store(false)
-			b.Failed = append(b.Failed, err)
-		}
-	}
 	if i.Profile().MayTake() && !i.onCards.Swap(true) {
 		if err := i.keepNumbers(ctx); err != nil {
 			i.onCards.Store(false)
@@ -197,20 +198,6 @@ func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) back
 		}
 	}
 	return b
-}
-
-// businessTimeout keeps the first reading of a long log from holding up the attacks. The next
-// reading goes on where it has stopped.
-const businessTimeout = 15 * time.Second
-
-func (i *Session) readBusiness(ctx context.Context, b *backgroundData, status *desk.StatusView) error {
-	ctx, cancel := context.WithTimeout(ctx, businessTimeout)
-	defer cancel()
-	list, older, err := i.Reader().Business(ctx, status)
-	if err == nil {
-		b.Business, b.OlderBusiness = list, older
-	}
-	return err
 }
 
 // keepNumbers stores the numbers that other parties have sent. An outage card is needed when our

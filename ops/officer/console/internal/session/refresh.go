@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/words"
 )
@@ -147,6 +148,7 @@ func (i *Session) Refresh(ctx context.Context) {
 	}
 	// Keep the calls and the background data, which other goroutines may have updated meanwhile.
 	next.Calls, next.backgroundData = i.cached.Calls, i.cached.backgroundData
+	next.Take(&i.cached.Overview, backgroundParts)
 	next.LastPage = i.cached.LastPage
 	next.number = number
 	i.cached = next
@@ -157,12 +159,10 @@ func (i *Session) Refresh(ctx context.Context) {
 
 func (i *Session) fetchStatus(ctx context.Context, asked hotline.Time, next *CachedStatus) error {
 	ctx = desk.TrackStale(ctx)
-	status, err := i.Reader().StatusWithAllDuties(ctx)
-	if err != nil {
+	r := cases.BoardRequest{Parts: board.StatusPart | board.AgendaPart, Asked: asked}
+	if err := i.Reader().ReadBoard(ctx, &next.Overview, r); err != nil {
 		return err
 	}
-	next.At, next.Status, next.Drift = i.Now(), status, i.Profile().DriftSince(asked, status)
-	next.Agenda = i.Reader().Agenda(ctx, status, next.Agenda)
 	if s := desk.StaleAnswer(ctx); s != nil {
 		next.At = s.AsOf.Std()
 	}

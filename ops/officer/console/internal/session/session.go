@@ -128,10 +128,8 @@ type foundHandover struct {
 
 // CachedStatus holds what every page shows about a group, as of one moment.
 type CachedStatus struct {
-	At      time.Time               // when Status was current; zero before the first answer
-	Status  *desk.StatusView        // the group's status; nil before its first answer
-	Drift   hotline.Time            // how far this machine's clock is behind the group's
-	Agenda  *board.Agenda           // set whenever Status is
+	// Overview has a status and an agenda, or nothing. Its other parts are fetched in the background.
+	board.Overview
 	Answers []RecentAcknowledgement // the last of each officer to each party, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls    []desk.Event
@@ -145,17 +143,6 @@ type CachedStatus struct {
 // backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
 // that it cannot delay an alarm.
 type backgroundData struct {
-	Business      []board.Task
-	OlderBusiness map[hotline.Party]int
-	UnsentLists   []board.UnsentList
-	Marked        []words.MarkedCase
-	MarkedCut     bool
-	markedSize    uint64 // of the log, in the status that gave Marked
-	Attacks       []board.AttackRow
-	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
-	UnreadCases int
-	AttacksRead bool
-	attacksSize uint64                             // of the log, in the status that gave Attacks
 	Hits        []hotline.Hit                      // the few that Now shows
 	Subjects    map[hotline.ID]*DecryptedStatement // by alarm, the statement that gives its case a title
 	Asked       map[string]*history.Draft          // the drafts of inquiries, by the key of their hit
@@ -165,33 +152,17 @@ type backgroundData struct {
 	Ladder      *hotline.Ladder
 	Findings    []ready.Finding
 	UnseenDesks []string // officers whom a warning may need, but whose desks never connected
-	Failed      []error  // why parts are missing
-}
-
-// AttacksMayLag reports whether an attack may have begun or changed since Attacks was read.
-func (p *CachedStatus) AttacksMayLag() bool {
-	if p.AttacksRead && p.attacksSize >= p.Status.Size {
-		return false
-	}
-	a := words.AttentionFromStatus(p.Status)
-	return len(a.Live) > 0 || slices.ContainsFunc(a.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
-}
-
-// NoteAttacksRead records in a copy of the cached status that Attacks were read for its Status.
-func (p *CachedStatus) NoteAttacksRead() {
-	p.AttacksRead = true
-	p.attacksSize = p.Status.Size
+	Failed      []error  // why some of these are missing
 }
 
 // OpenItems returns the list of all that is open at a time of this machine's clock. It sends no
 // request. The caller checks that there is a Status.
 func (p *CachedStatus) OpenItems(now time.Time) *board.List {
-	o := &board.Overview{Agenda: *p.Agenda, Marked: p.Marked, MarkedCut: p.MarkedCut, Attacks: p.Attacks,
-		UnreadCases: p.UnreadCases, Business: p.Business, OlderBusiness: p.OlderBusiness, Unsent: p.UnsentLists}
+	o := p.Overview
 	o.Unread = slices.Concat(o.Unread, p.Failed)
 	o.Stale = o.Stale || p.Lost != nil || p.IsUnknown(now)
-	o.Pending = !p.AttacksRead || len(p.Attacks) == 0 && p.AttacksMayLag()
-	return board.NewList(o, p.Status, hotline.TimeOf(now)+p.Drift)
+	o.Pending = !o.IsRead(board.AttacksPart) || len(o.Attacks) == 0 && o.AttacksMayLag()
+	return o.List(hotline.TimeOf(now) + o.Drift)
 }
 
 // RecentAcknowledgement says which officer has acknowledged a statement of another party.
@@ -362,7 +333,7 @@ func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStandi
 	}
 	p, index := i.CurrentStatus(), i.Cases.File(*in)
 	// The index knows first of a retraction, but has no bodies.
-	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(board.Agenda)).Files[*in]}
+	best, others := index.Read(), []*casefile.File{p.Files[*in]}
 	for _, a := range p.Attacks {
 		others = append(others, a.File)
 	}
@@ -406,7 +377,7 @@ func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
 	if v.Leader == "" && !slices.ContainsFunc(list, func(f ready.Finding) bool { return f.Code == ready.NoLeader }) {
 		list = slices.Insert(list, 0, ready.NoLeader.Finding("the group has no leader"))
 	}
-	if p.Agenda != nil && len(p.Agenda.Lost) > 0 {
+	if len(p.Agenda.Lost) > 0 {
 		list = words.WorstFirst(append(list, words.LostFinding(p.Agenda.Lost)))
 	}
 	return list

@@ -21,8 +21,8 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 		s := &officer.Session{Settings: &home.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
 		i := New(s, func() {})
-		i.Load().cached = CachedStatus{Agenda: &board.Agenda{Alarms: []board.Task{{DutyView: d,
-			OtherSeat: s.Profile().OwnSeatFirstRank(&d) > 0}}}}
+		i.Load().cached = CachedStatus{Alarms: []board.Task{{DutyView: d,
+			OtherSeat: s.Profile().OwnSeatFirstRank(&d) > 0}}}
 		set = append(set, i)
 	}
 	if a := set.Alarms(); len(a) != 2 || a[0].Seat != hotline.Technical {

@@ -1,7 +1,6 @@
 package write
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -46,7 +45,7 @@ func (r *request) filesToGive(i *session.Session) (tasks []board.Task) {
 		return nil
 	}
 	i.RefreshIfSigned(r.Context())
-	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(board.Agenda)).Tasks {
+	for _, t := range i.CurrentStatus().Agenda.Tasks {
 		if t.File != "" {
 			tasks = append(tasks, t)
 		}

@@ -32,9 +32,6 @@ func prepareResend(r *request, i *session.Session) (*web.Response, error) {
 // wordsOfLost returns the text of a lost statement, for an officer who has to write it again.
 func wordsOfLost(i *session.Session, id string) string {
 	agenda := i.CurrentStatus().Agenda
-	if agenda == nil {
-		return ""
-	}
 	isIt := func(t board.Task) bool { return t.Kind == board.LostTask && t.Subject.String() == id }
 	if n := slices.IndexFunc(agenda.Alarms, isIt); n >= 0 {
 		return history.TextOf(agenda.Alarms[n].Body)

@@ -24,28 +24,6 @@ const (
 	maxMarkedCases    = 10
 )
 
-// Overview returns the agenda for a status from StatusWithAllDuties, and the live cases that are
-// disputed or late. A case is live while it has a duty, and for a day after its last mark. The
-// tasks say what is retracted, and who calls the director. last is as in [Reader.Agenda].
-func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *board.Agenda) *board.Overview {
-	ctx, act := desk.BeginAct(ctx)
-	defer act.End()
-	r := s.requestForMarks(status)
-	s.Conn.Client.Expect(ctx, &desk.Request{Inbox: new(r)})
-	o := &board.Overview{Agenda: *s.Agenda(ctx, status, last)}
-	s.addMarked(ctx, o, status, r)
-	return o
-}
-
-// MarkedCases returns an overview without the agenda, for a caller that has read that already.
-func (s *Reader) MarkedCases(ctx context.Context, status *desk.StatusView) *board.Overview {
-	ctx, act := desk.BeginAct(ctx)
-	defer act.End()
-	o := new(board.Overview)
-	s.addMarked(ctx, o, status, s.requestForMarks(status))
-	return o
-}
-
 func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
 	since := s.Time()
 	for _, duties := range dutiesByCase(status.Duties) {
@@ -56,9 +34,10 @@ func (s *Reader) requestForMarks(status *desk.StatusView) desk.InboxRequest {
 	return desk.InboxRequest{Kinds: history.MarkKinds(), Since: max(1, since-markSpan), Limit: hotline.MaxDeskInbox}
 }
 
-// addMarked adds the marked cases that a request finds, and annotates the tasks.
-func (s *Reader) addMarked(ctx context.Context, o *board.Overview, status *desk.StatusView, r desk.InboxRequest) {
-	owed := dutiesByCase(status.Duties)
+// findMarked sets the marked cases that a request finds, and annotates some tasks. A case is live
+// while it has a duty, and for a day after its last mark.
+func (s *Reader) findMarked(ctx context.Context, o *board.Overview, tasks *board.Agenda, r desk.InboxRequest) error {
+	owed := dutiesByCase(o.Status.Duties)
 	var seen []desk.InboxItem
 	err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Time >= r.Since && it.Code == "" && it.Case != nil && slices.Contains(r.Kinds, it.Kind) {
@@ -66,14 +45,13 @@ func (s *Reader) addMarked(ctx context.Context, o *board.Overview, status *desk.
 		}
 		return it.Time >= r.Since && len(seen) < maxMarkStatements, nil
 	})
-	if err != nil {
-		o.Unread = append(o.Unread, err)
-	}
 	files := history.FilesOf(seen...)
 	for id := range owed {
 		files[id] = cmp.Or(files[id], new(casefile.File))
 	}
-	s.annotateTasks(ctx, &o.Agenda, files)
+	s.annotateTasks(ctx, tasks, files)
+
+	o.Marked = nil
 	for id, f := range files {
 		marks := history.Marks(s.Party(), f, owed[id])
 		if slices.ContainsFunc(marks, func(m history.CaseMark) bool { return owed[id] != nil || m.Time > s.Time()-oneDay }) {
@@ -88,6 +66,7 @@ func (s *Reader) addMarked(ctx context.Context, o *board.Overview, status *desk.
 	o.MarkedCut = err != nil || len(seen) == maxMarkStatements || len(o.Marked) > maxMarkedCases
 	o.Marked = o.Marked[:min(len(o.Marked), maxMarkedCases)]
 	s.readMarkedStatements(ctx, o.Marked)
+	return err
 }
 
 // annotateTasks marks the tasks whose subject is retracted in one of the files, or only corrected,
