@@ -56,7 +56,10 @@ type Task struct {
 	OtherSeat bool   // officers of another seat have to acknowledge it
 	// Retracted is set if the subject's author has taken it back. See [Task.ShowsRetraction].
 	Retracted bool
-	// Corrected is set instead if a correction has only taken back the values in Wrong.
+	// Overtaken is set if the subject says whether traffic goes on, and its author has said so anew
+	// in a statement that waits too.
+	Overtaken bool
+	// Corrected is set in place of Retracted if a correction has only taken back the values in Wrong.
 	Corrected bool
 	Wrong     []string
 	// Quoted is the label of Wrong and Added, which are known even if Header was not read.

@@ -1,6 +1,7 @@
 package board
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -106,5 +107,20 @@ func MarkTask(t *Task, f *casefile.File) {
 		t.Retracted = f.Retracted(x) && !f.Stands(x)
 		t.Corrected = f.CorrectedBy(x.ID) != nil
 		t.Wrong, t.Quoted = prose.AllWrongIn(f, x), hotline.StrictestTLP(t.Quoted, x.TLP)
+	}
+}
+
+// MarkOvertaken sets Overtaken in some alarms. They are listed by urgency, so an officer would
+// otherwise take the last one for the newest.
+func MarkOvertaken(alarms []Task) {
+	tellsOfTraffic := func(t *Task) bool {
+		return t.Class == hotline.DutyAcknowledge && t.Case != nil && t.Count <= 1 && t.Header != nil &&
+			cmp.Or(t.Header.Confirms, casefile.PhraseIn(t.Header.Kind, t.Body)) != 0
+	}
+	for n := range alarms {
+		t := &alarms[n]
+		t.Overtaken = tellsOfTraffic(t) && slices.ContainsFunc(alarms, func(x Task) bool {
+			return tellsOfTraffic(&x) && *x.Case == *t.Case && x.Peer == t.Peer && x.Header.Issued > t.Header.Issued
+		})
 	}
 }

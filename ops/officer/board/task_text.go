@@ -30,6 +30,9 @@ func TaskName(p *words.Formatter, t *Task) string {
 	if t.Corrected && t.Count <= 1 {
 		return taskName(p, t) + " · " + p.Text("console.corrected")
 	}
+	if t.Overtaken {
+		return taskName(p, t) + " · " + SayOvertaken(p, t)
+	}
 	if t.Together != nil {
 		states := slices.Clone(t.Header.To)
 		for _, x := range t.Together {
@@ -40,6 +43,12 @@ func TaskName(p *words.Formatter, t *Task) string {
 			p.Text("console.attack-card-drafts", "count", strconv.Itoa(len(states)), "parties", p.PartyNames(states))
 	}
 	return taskName(p, t)
+}
+
+// SayOvertaken returns the remark on a task that is Overtaken. It tells nothing of the newer
+// statement, whose label may be stricter.
+func SayOvertaken(p *words.Formatter, t *Task) string {
+	return p.Text("console.attack-overtaken", "party", p.PartyName(t.Peer))
 }
 
 func taskName(p *words.Formatter, t *Task) string {

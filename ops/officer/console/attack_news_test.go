@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -382,5 +384,30 @@ func TestNodeReadsWhetherAFinalReportEnds(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// Promise: if "ended" and then "continues" wait together, no list lets the first pass for the newer.
+func TestOlderWordOnTrafficIsMarked(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	h := b.XB.Header(hotline.KindInquiry, b.Time(), hotlinetest.To("XA"))
+	h.Requests = []hotline.Request{hotline.RequestStop}
+	request := b.XB.By(h, &hotline.Inquiry{Questions: []string{"A flood of packets."}}, "O1", "R1")
+	word := func(after hotline.Time, says hotline.Confirmation, p hotline.Precedence) *hotline.Statement {
+		h := b.XB.Header(hotline.KindInformation, b.Time()+after, hotlinetest.To("XA"), hotlinetest.In(*request.InCase()),
+			hotlinetest.Re(request.ID), hotlinetest.Precedence(p))
+		h.Confirms = says
+		return b.XB.By(h, &hotline.Information{Text: "We have looked."}, "O1")
+	}
+	ended := word(1000, hotline.TrafficEnded, hotline.Priority)
+	b.Group.Take(request, ended, word(2000, hotline.TrafficContinues, hotline.Flash))
+
+	f := &words.Formatter{Book: codebook.Open(codebook.English)}
+	b.Until("/", f.Text("attention.ended", "party", "XB")+" · "+f.Text("console.attack-overtaken", "party", "XB"))
+	for _, task := range b.Console.site.Sessions.Current()[0].CurrentStatus().Alarms {
+		if task.Overtaken != (task.Subject == ended.ID) {
+			t.Errorf("%s is overtaken: %t", task.Header.Confirms, task.Overtaken)
+		}
 	}
 }

@@ -82,7 +82,7 @@ func (w *Watch) slowPartsLoop(ctx context.Context, results chan<- board.Overview
 	}
 }
 
-// retractedMark returns what follows the name of a statement that is retracted or corrected, or "".
+// retractedMark returns what follows the name of a statement that no longer stands as it is, or "".
 func (w *Watch) retractedMark(id hotline.ID) string {
 	for _, t := range slices.Concat(w.overview.Alarms, w.overview.Waits) {
 		switch {
@@ -91,6 +91,8 @@ func (w *Watch) retractedMark(id hotline.ID) string {
 			return "  " + w.Book.Word(codebook.Stages, "retracted")
 		case t.Corrected:
 			return "  " + w.Book.Text("console.corrected")
+		case t.Overtaken:
+			return "  " + board.SayOvertaken(w.sheet().Formatter(), &t)
 		}
 	}
 	return ""

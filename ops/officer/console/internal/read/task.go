@@ -48,6 +48,9 @@ func newTask(r *web.Request, i *session.Session, of board.Task) task {
 		t.Headline, t.Lines = of.Business.Name(p), of.Business.Lines(p)
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())
+		if of.Overtaken {
+			t.Headline += " · " + board.SayOvertaken(p, &of)
+		}
 		if of.ShowsRetraction() && of.Correction == nil {
 			s := i.Standing(of.Case, of.Subject)
 			t.Retracted, t.Corrected, t.Wrong = s.Retracted, s.Corrected, s.Wrong
