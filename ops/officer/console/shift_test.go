@@ -242,6 +242,28 @@ func TestShiftLabelsEachTask(t *testing.T) {
 	}
 }
 
+// Promise: each task in a handover says what it is about. A stricter statement in a case is only
+// named, so that it does not narrow the handover's readers.
+func TestHandoverNamesTheSubjectOfEachTask(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	alert := b.alert()
+	write := func(label hotline.TLP, text string) *hotline.Statement {
+		h := b.XB.Header(hotline.KindText, b.Time(), hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()))
+		h.TLP = label
+		return b.XB.By(h, &hotline.Note{Text: text}, "O1")
+	}
+	secret := write(hotline.TLPRed, "Between us.")
+	b.Group.Take(alert, write(hotline.TLPAmber, "Please call."), secret)
+	b.catchUp()
+
+	i := b.Console.site.Sessions.Current()[0]
+	if n := len(i.CurrentStatus().Alarms); n != 3 {
+		t.Fatalf("%d alarms", n)
+	}
+	b.Browser.Get("/shift").Has("“Please call.”</a>", secret.ID.Short()+"</a>").Lacks("Between us.", `name="quoted" value="TLP:RED"`)
+}
+
 // Promise: the handover never gives our own message as the words of the other state.
 func TestHandoverSaysWhoWroteAMessage(t *testing.T) {
 	t.Parallel()

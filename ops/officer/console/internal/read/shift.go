@@ -206,7 +206,7 @@ func (s *shift) addItem(r *web.Request, i *session.Session, it *board.Item) {
 		s.Omitted++
 	case t != nil:
 		title, ofTitle := s.titleOf(r, it.Case)
-		words, ofWords := quoteSubject(r, i, t)
+		words, ofWords := s.nameSubject(r, t)
 		s.quote(ofWords)
 		label := hotline.StrictestTLP(it.TLP, ofTitle, ofWords)
 		s.Pressing = append(s.Pressing, pressingItem{title + summarizeTask(r, t) + words, label})
@@ -343,18 +343,32 @@ func (s *shift) HasDistantForm() bool {
 // quote notes that the proposed text has words of a statement with this label.
 func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
 
-// quoteSubject returns the first words of the one statement that a duty outside any case is about,
-// after a space, and their label. It has no title by which the next shift could know it. For other
-// tasks the words are "".
-func quoteSubject(r *web.Request, i *session.Session, t *board.Task) (string, hotline.TLP) {
-	if t.Class == 0 || t.Case != nil || t.Count > 1 || t.Subject.IsZero() {
+// nameSubject names the one statement that a task is about, after a space, and returns the label of
+// that text. The next shift finds a statement in a case by the id, so a stricter one gets only that
+// and its kind, and does not narrow the readers of the whole handover.
+func (s *shift) nameSubject(r *web.Request, t *board.Task) (string, hotline.TLP) {
+	if t.Count > 1 || t.Subject.IsZero() || t.Kind == board.LostTask {
 		return "", 0
 	}
-	o := i.CachedStatement(r.Context(), t.Subject)
-	if o == nil || history.TextOf(o.Body) == "" {
-		return "", 0
+	h, body, label := t.Header, t.Body, t.TLP()
+	if h == nil && t.Class != 0 { // the agenda reads only its first statements
+		if o := s.in.CachedStatement(r.Context(), t.Subject); o != nil {
+			h, body, label = &o.Header, o.Body, o.Label()
+		}
 	}
-	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”", o.Label()
+
+	id := r.Isolate(t.Subject.Short())
+	switch {
+	case h == nil:
+		return " " + id, 0
+	case t.Case != nil && label < s.TLP:
+		return " " + codebook.Sentence(r.KindName(h.Kind)) + " " + id, 0
+	}
+	text := " " + r.Formatter().Headline(h, body, s.in.Party())
+	if history.TextOf(body) != "" {
+		text += " “" + r.Isolate(r.Formatter().FirstWords(body)) + "”"
+	}
+	return text, label
 }
 
 // SummaryID changes with the proposed text. An edited text keeps the id of its proposal, so the
