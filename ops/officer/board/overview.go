@@ -46,6 +46,11 @@ func (o *Overview) AttacksMayLag() bool {
 	return len(a.Live) > 0 || slices.ContainsFunc(a.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
 }
 
+// RunningBusiness returns the rows of business that keep their cases open.
+func (o Overview) RunningBusiness(now hotline.Time) []Task {
+	return slices.DeleteFunc(slices.Clone(o.Business), func(t Task) bool { return t.Case == nil || !t.Business.IsRunning(now) })
+}
+
 // Agenda is what is open at an officer's desk.
 type Agenda struct {
 	Alarms []Task       // what rings until somebody acts, the most urgent first

@@ -327,6 +327,9 @@ type CaseFilter struct {
 	Ended  bool // only cases that are not open
 	Party  hotline.Party
 	Status hotline.Status
+	// Running holds the cases that are open because of a vote or a notice. The index has no bodies,
+	// and cannot tell.
+	Running []hotline.CaseID
 }
 
 // CaseList is one page of the cases that match a filter.
@@ -348,7 +351,8 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 			f.Status != 0 && file.Entries[0].Status != f.Status {
 			continue
 		}
-		if open := c.isOpen(file, v, owed[file.ID]); f.Open && !open || f.Ended && open {
+		open := slices.Contains(f.Running, file.ID) || c.isOpen(file, v, owed[file.ID])
+		if f.Open && !open || f.Ended && open {
 			continue
 		}
 		chosen = append(chosen, file)
@@ -356,7 +360,11 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 	slices.SortFunc(chosen, compareNewestFirst)
 	list := CaseList{Total: len(chosen), Whole: c.begun && c.from == 0}
 	for _, file := range chosen[:min(limit, len(chosen))] {
-		list.Cases = append(list.Cases, summarize(c.bestFile(file), v, owed[file.ID]))
+		x := summarize(c.bestFile(file), v, owed[file.ID])
+		if slices.Contains(f.Running, file.ID) {
+			x.State = words.CaseOpen
+		}
+		list.Cases = append(list.Cases, x)
 	}
 	return list
 }

@@ -42,3 +42,24 @@ func TestMatchingNoticeIsShownBeforeAnAccusation(t *testing.T) {
 	b.Group.Take(b.XB.By(h, &hotline.Words{Text: "Called off."}, "O1", "R1"))
 	door(row).Lacks(remark)
 }
+
+// Promise: Cases lists an open vote and a running scan as open, and a scan that is over as ended.
+func TestRunningBusinessIsNoEndedCase(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	scan := b.scanNotice("198.51.100.0/24")
+	over := b.XB.By(b.XB.Header(hotline.KindAdvanceNotice, b.Time(), hotlinetest.To("XA")),
+		&hotline.AdvanceNotice{Activity: 1, From: b.Time() - 2*hour, Until: b.Time() - hour}, "O1")
+	vote := b.XB.By(b.XB.Header(hotline.KindQuestion, b.Time(), hotlinetest.To("XA")), &hotline.Question{Matter: 4,
+		Text: "Do we meet?", Options: []string{"Yes", "No"}, Closes: b.Time() + hour, Share: hotline.Share{Num: 1, Den: 2}}, "A1")
+	for _, st := range []*hotline.Statement{scan, over, vote} {
+		b.Group.Take(st)
+		if st.Header.Kind.Rules().OpensAck {
+			b.Group.Take(b.XA.Acknowledgement(b.Time(), st))
+		}
+	}
+	b.catchUp()
+
+	b.Until("/cases?show=ended", casePathOf(over)).Lacks(casePathOf(scan), casePathOf(vote))
+	b.Until("/cases?show=open", casePathOf(scan), casePathOf(vote)).Lacks(casePathOf(over))
+}

@@ -23,6 +23,13 @@ type BusinessRow struct {
 // HasEnded reports whether the row has left the list by a time.
 func (r *BusinessRow) HasEnded(now hotline.Time) bool { return r.Until != 0 && r.Until <= now }
 
+// IsRunning reports whether the row is a vote that has not closed, or a notice of something that is
+// not over. Neither has a duty, so its case alone would look settled.
+func (r *BusinessRow) IsRunning(now hotline.Time) bool {
+	isOpenVote := r.Count != nil && !r.Closed
+	return isOpenVote || r.Header.Kind == hotline.KindAdvanceNotice && !r.HasEnded(now)
+}
+
 // BusinessAnswer is the reply of one party that counts. It has only Party and HasLeft if there is
 // none.
 type BusinessAnswer struct {

@@ -132,16 +132,10 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []board.Task) {
 	return steps
 }
 
-// openVotesIn returns the rows of a case's questions that have not closed. A vote is no duty, so
-// the case alone would look settled.
-func openVotesIn(i *session.Session, id hotline.CaseID) (votes []board.Task) {
-	for _, t := range i.CurrentStatus().Business {
-		isOpenVote := t.Business.Count != nil && !t.Business.Closed
-		if isOpenVote && t.Case != nil && *t.Case == id {
-			votes = append(votes, t)
-		}
-	}
-	return votes
+// runningIn returns the votes and the notices that keep a case open.
+func runningIn(i *session.Session, id hotline.CaseID) []board.Task {
+	p := i.CurrentStatus()
+	return slices.DeleteFunc(p.RunningBusiness(i.Time()+p.Drift), func(t board.Task) bool { return *t.Case != id })
 }
 
 // listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
@@ -187,7 +181,7 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 func (c *caseLine) addSteps(r *web.Request) {
 	const most = 4
 	for _, id := range append([]hotline.CaseID{c.ID}, c.others...) {
-		for _, t := range append(stepsIn(c.in, id), openVotesIn(c.in, id)...) {
+		for _, t := range append(stepsIn(c.in, id), runningIn(c.in, id)...) {
 			c.Steps = append(c.Steps, board.TaskName(r.Formatter(), &t))
 		}
 	}

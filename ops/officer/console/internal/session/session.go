@@ -385,6 +385,10 @@ func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
 
 // FindCases returns the newest cases that match a filter, without asking the group.
 func (i *Session) FindCases(f cases.CaseFilter, limit int) cases.CaseList {
+	p := i.CurrentStatus()
+	for _, t := range p.RunningBusiness(i.Time() + p.Drift) {
+		f.Running = append(f.Running, *t.Case)
+	}
 	return i.Cases.List(i.Profile().Viewpoint(), f, i.KnownStatus().Duties, limit)
 }
 
