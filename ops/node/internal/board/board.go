@@ -190,7 +190,7 @@ func (b *Board) Due() <-chan struct{} { return b.due }
 // leaderWait is how long a node waits for a leader before it pages by itself.
 const leaderWait hotline.Time = 60_000
 
-// Run keeps Calls and CallsWithoutLeader up to date until ctx ends.
+// Run keeps Calls, CallsWithoutLeader and LiveCases up to date until ctx ends.
 func (b *Board) Run(ctx context.Context) {
 	var usual, lone attention.Schedule
 	var jumped hotline.Time
@@ -225,6 +225,11 @@ func (b *Board) Run(ctx context.Context) {
 		if len(due) > 0 {
 			timing.Wake(b.due)
 			b.Notify(pageEffects(due, f.Now))
+		}
+		// One call reads only some of the cases in doubt, and a desk that asked after a start would
+		// be told of the others. A case that is read while history is missing would stay listed.
+		if wasComplete {
+			b.LiveCases()
 		}
 	}
 }

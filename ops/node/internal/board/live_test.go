@@ -37,6 +37,39 @@ func TestWarningMakesItsCaseLive(t *testing.T) {
 	})
 }
 
+// Promise: soon after a start, the first desk that asks is told of no attack that has ended, even if
+// one call could not read them all.
+func TestEndedCasesAreSettledWithoutADesk(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		n, now, to := w.Alone(), nodetest.Now(), []hotline.Party{"XA"}
+		ended := hotlinetest.Facts()
+		ended.State = 3
+		for k := range hotline.Time(maxDoubtsAtOnce + 1) {
+			alert := w.B.Alert(now-k, w.B.Detection(now-k), to)
+			n.Receive(alert)
+			h := w.B.Header(hotline.KindFinal, now, hotlinetest.To("XA"), hotlinetest.In(hotlinetest.CaseOf(alert)),
+				hotlinetest.Re(alert.ID))
+			n.Receive(w.B.By(h, &hotline.Final{Facts: ended, Text: "It is over."}, "O1", "R1"))
+		}
+		start := func() *Board {
+			return Open(Config{DataDir: t.TempDir(), Store: n.Store, Keys: n.Keys(), Log: nodetest.Log, Pulse: new(group.PulseMonitor),
+				Clock: group.NewSteadyClock(group.WallAndUptime(time.Now)), Officers: func() []*hotline.Officer { return nil },
+				ListsLost: func(*ledger.State) []attention.ListsLost { return nil }, Notify: func([]ledger.Effect) {},
+				LacksClockQuorum: func() bool { return false }, LacksLeader: func() bool { return false }})
+		}
+		if live, _ := start().LiveCases(); len(live) == 0 {
+			t.Fatal("one call has settled all cases, so the test proves nothing")
+		}
+
+		b := start()
+		nodetest.Go(t, b.Run)
+		time.Sleep(3 * time.Second)
+		if live, more := b.LiveCases(); len(live) != 0 || more != 0 {
+			t.Errorf("%d cases are live, and %d more", len(live), more)
+		}
+	})
+}
+
 // Promise: real cases come before exercises, and each peer's most urgent one before any peer's
 // second.
 func TestOrderOfLiveCases(t *testing.T) {
