@@ -31,12 +31,12 @@
 //	guide     what is still to be asked
 //	words     the models of screens, and phrases in the reader's language
 //	review    what an officer must know before signing
-//	board     all that is open, as one list and as situations
+//	board     all that is open: tasks, and attacks and other business as situations
 //	query     requests to our group, and lookups in its log
 //	courier   envelopes and sealed files
 //	archive   stands in for the nodes of a party that has none
 //	search    the index of opened statements
-//	cases     builds the models of words from the log
+//	cases     reads the board, and the other models, from the log
 //	unlock    the signing key, and the agent that holds it
 //	officer   this package: the session, and the acts that sign
 //	flood     asks many states at once to stop a flood
@@ -91,6 +91,8 @@
 //     stop a script also goes into review.Doubts.
 //   - A default: package guide, and never a command or a page.
 //   - A desk request: a method of query.Connection.
+//   - Something that is open: a part of board.Overview, which cases.Reader.ReadBoard reads, and a
+//     kind of board.Item. No screen reads it by itself.
 //   - A screen: its model in package words, a method of cases.Reader that builds it, and its
 //     rendering in package terminal or console.
 //   - An act of several statements: [Session.PrepareMessages], or steps of its own if it must go on

@@ -38,8 +38,8 @@ type AttackRow struct {
 	// has ended.
 	Untold   []hotline.CaseID
 	Commands []string // the command lines that take our turn, except for a reply
-	// Flood is set if we have asked other states about the same attack at the same time. The rows in
-	// a flood have none.
+	// Flood is set if we have asked other states about the same attack at the same time. The rows
+	// in a flood have none.
 	Flood *Flood `json:"-"`
 	// Listings works out the addresses of the case on demand. It is no function, because desks
 	// compare rows to find out whether anything has changed.

@@ -2,7 +2,9 @@
 // handover and the report only lay that out, so that none of them forgets what another knows. A
 // screen that leaves out a section or a kind does so by name.
 //
-// Start at [NewList]. There are three steps:
+// Start at [Overview], which cases.Reader.ReadBoard fills in [Parts]. It holds each [Task]
+// (task*.go), and an [AttackRow] for each case of an attack (attack*.go, flood.go). From there to a
+// screen are three steps:
 //
 //  1. A [List] gives each item its section, and says whether all is calm (list*.go). It is made
 //     from parts that are already read, so no alarm waits for it.
@@ -19,6 +21,8 @@
 // Each open item appears once. A wait or a task in a case of a situation is shown inside it. What
 // rings, and what a person must not overlook in a table, keeps an entry of its own: see
 // keepsItsEntry.
+//
+// A [Case] and a [Report] hold the same rows and tasks, so their models are here too.
 //
 // The package does no I/O.
 package board

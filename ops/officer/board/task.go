@@ -32,8 +32,8 @@ const (
 	ListedTask TaskKind = iota // a duty, a setback or a next step that our group lists; Item says which
 	StopTask                   // the duty to answer a request to stop traffic, which cannot wait for its deadline
 	DraftTask                  // a draft that waits for Signer
-	// CarryTask is to write an envelope for Peer, or to hand over File. With DutyAwait, the envelope
-	// has left this officer's outbox, or is in that of Item.Who.
+	// CarryTask is to write an envelope for Peer, or to hand over File. With DutyAwait, the
+	// envelope has left this officer's outbox, or is in that of Item.Who.
 	CarryTask
 	LostTask     // a statement of this desk that the nodes have lost
 	BusinessTask // a row of open business for which we have no duty
@@ -59,7 +59,7 @@ type Task struct {
 	// Overtaken is set if the subject says whether traffic goes on, and its author has said so anew
 	// in a statement that waits too.
 	Overtaken bool
-	// Corrected is set in place of Retracted if a correction has only taken back the values in Wrong.
+	// Corrected is set in place of Retracted if a correction has only taken back Wrong.
 	Corrected bool
 	Wrong     []string
 	// Quoted is the label of Wrong and Added, which are known even if Header was not read.

@@ -63,8 +63,8 @@ func (s *Reader) readAgenda(ctx context.Context, o *board.Overview) {
 	o.NoteRead(board.AgendaPart, nil)
 }
 
-// readMarks reads the live cases that are disputed or late. The tasks of an agenda that is read with
-// them say what is retracted, and who calls the director.
+// readMarks reads the live cases that are disputed or late. The tasks of an agenda that is read
+// with them say what is retracted, and who calls the director.
 func (s *Reader) readMarks(ctx context.Context, o *board.Overview, withAgenda bool) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()

@@ -1,8 +1,10 @@
 // Package cases builds the models that a desk's screens show, from the verified statements in our
-// log. Most of them are types of package words. Start at [Reader], and at [Reader.Case] in page.go.
+// log. They are types of packages board and words. Start at [Reader.ReadBoard] for all that is
+// open, and at [Reader.Case] for one case.
 //
+//	board.go         the one read of all that is open, from the parts below
 //	index*.go        which cases there are; recent.go keeps those that were read last
-//	agenda*.go       what waits for an officer; inbox.go and overview.go add the rest that is open
+//	agenda*.go       what waits for an officer; marks.go has the cases that are disputed or late
 //	attacks.go       the attacks that go on, with attack_rows.go, cards.go and rounds.go
 //	page.go          one case; move.go says who must act next
 //	conversation.go  the conversation with one party

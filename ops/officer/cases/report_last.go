@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// readLastSaid returns the entries for [words.ReportCase.Last]. It fetches those that are not on
+// readLastSaid returns the entries for [board.ReportCase.Last]. It fetches those that are not on
 // the case's page, so that no number of later messages pushes an answer out of a report.
 func (s *Reader) readLastSaid(ctx context.Context, r *board.Report, c *board.Case) (list []*words.Entry, err error) {
 	for _, x := range lastSaid(c.File, s.Party()) {

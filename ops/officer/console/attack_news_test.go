@@ -387,7 +387,7 @@ func TestNodeReadsWhetherAFinalReportEnds(t *testing.T) {
 	}
 }
 
-// Promise: if "ended" and then "continues" wait together, no list lets the first pass for the newer.
+// Promise: if "ended" and then "continues" wait together, the first cannot pass for the newer.
 func TestOlderWordOnTrafficIsMarked(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")

@@ -1,4 +1,4 @@
-// Package report lays out a [words.Report] as HTML to print, for the command and the console. Start
+// Package report lays out a [board.Report] as HTML to print, for the command and the console. Start
 // at [Write].
 //
 // The brief comes first, and is for a director: the officer's summary, what we must decide, and

@@ -4,12 +4,13 @@
 //
 //	formatter.go  the phrases; headline.go has the one line that names a statement
 //	fields.go     a statement as labelled rows ([Fields]); body_fields.go adds its body
-//	agenda.go     what waits for an officer; tasks.go has the [Overview] of all that is open
-//	attack*.go    an attack as one row of a list
+//	attention.go  what has gone wrong with a statement; duties.go and owed.go have what is owed
 //	business*.go  what stands between states without being an attack
-//	case.go       a case and its conversation; report.go has the printed report
+//	case.go       the summary and the conversation of a case
 //	models.go     smaller models, such as [Sent] and [Counted]
 //	plain.go      models and bodies as JSON
+//
+// Tasks and attacks are in package board, with their wording.
 //
 // A new field of a body needs no code here: its json tag names its label in the codebook. A field
 // of a new type needs a case in Fields.addValue.

@@ -37,8 +37,8 @@ func TestWarningMakesItsCaseLive(t *testing.T) {
 	})
 }
 
-// Promise: soon after a start, the first desk that asks is told of no attack that has ended, even if
-// one call could not read them all.
+// Promise: soon after a start, the first desk that asks is told of no attack that has ended, even
+// if one call could not read them all.
 func TestEndedCasesAreSettledWithoutADesk(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		n, now, to := w.Alone(), nodetest.Now(), []hotline.Party{"XA"}

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/ops/officer/console/internal/web"
 )
 
-// unwarnedParties words [words.Case.Unwarned].
+// unwarnedParties words [board.Case.Unwarned].
 type unwarnedParties struct {
 	Follows []officer.UnwarnedNotice // what happens at each deadline
 	Path    string                   // of the form that warns another party; "" if this officer cannot

@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// task is a words.Task with the texts and links that Now shows for it.
+// task is a board.Task with the texts and links that Now shows for it.
 type task struct {
 	board.Task
 	Instrument string

@@ -141,8 +141,8 @@ func (i *Session) RefreshAttacks(ctx context.Context) {
 // reading goes on where it has stopped.
 const businessTimeout = 15 * time.Second
 
-// readBackgroundParts returns an overview in which backgroundParts are up to date. It reads the open
-// business again only after an event that can change it, or when a question has closed.
+// readBackgroundParts returns an overview in which backgroundParts are up to date. It reads the
+// open business again only after an event that can change it, or when a question has closed.
 func (i *Session) readBackgroundParts(ctx context.Context, o board.Overview) board.Overview {
 	r := cases.BoardRequest{Parts: board.AttacksPart | board.UnsentPart, Index: &i.Cases, Unsent: flood.UnsentOf(i.Session)}
 	// A new mark is an entry of the log, but an old one also ends with time.

@@ -128,7 +128,7 @@ type foundHandover struct {
 
 // CachedStatus holds what every page shows about a group, as of one moment.
 type CachedStatus struct {
-	// Overview has a status and an agenda, or nothing. Its other parts are fetched in the background.
+	// Overview has a status and an agenda, or nothing. The background adds its other parts.
 	board.Overview
 	Answers []RecentAcknowledgement // the last of each officer to each party, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
