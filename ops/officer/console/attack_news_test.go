@@ -390,10 +390,14 @@ func TestNodeReadsWhetherAFinalReportEnds(t *testing.T) {
 // Promise: if "ended" and then "continues" wait together, the first cannot pass for the newer.
 func TestOlderWordOnTrafficIsMarked(t *testing.T) {
 	t.Parallel()
-	b := newBed(t, "L1")
+	b := newBedUnder(t, hotline.Suite3, "L1", "hotline")
 	h := b.XB.Header(hotline.KindInquiry, b.Time(), hotlinetest.To("XA"))
 	h.Requests = []hotline.Request{hotline.RequestStop}
 	request := b.XB.By(h, &hotline.Inquiry{Questions: []string{"A flood of packets."}}, "O1", "R1")
+	h = b.XA.Header(hotline.KindReply, b.Time(), hotlinetest.To("XB"), hotlinetest.In(*request.InCase()),
+		hotlinetest.Re(request.ID), hotlinetest.Disposes(hotline.Conclusive))
+	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultDone}}
+	reply := b.XA.By(h, &hotline.Reply{Text: "Done."}, "O1", "R1")
 	word := func(after hotline.Time, says hotline.Confirmation, p hotline.Precedence) *hotline.Statement {
 		h := b.XB.Header(hotline.KindInformation, b.Time()+after, hotlinetest.To("XA"), hotlinetest.In(*request.InCase()),
 			hotlinetest.Re(request.ID), hotlinetest.Precedence(p))
@@ -401,7 +405,7 @@ func TestOlderWordOnTrafficIsMarked(t *testing.T) {
 		return b.XB.By(h, &hotline.Information{Text: "We have looked."}, "O1")
 	}
 	ended := word(1000, hotline.TrafficEnded, hotline.Priority)
-	b.Group.Take(request, ended, word(2000, hotline.TrafficContinues, hotline.Flash))
+	b.Group.Take(request, reply, ended, word(2000, hotline.TrafficContinues, hotline.Flash))
 
 	f := &words.Formatter{Book: codebook.Open(codebook.English)}
 	b.Until("/", f.Text("attention.ended", "party", "XB")+" · "+f.Text("console.attack-overtaken", "party", "XB"))
