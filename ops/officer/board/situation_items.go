@@ -6,7 +6,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/words"
 )
 
 // keepsItsEntry reports whether an item stands by itself even in a case of a situation.
@@ -21,7 +20,7 @@ func keepsItsEntry(it Item) bool {
 	isCall := t.Item.Step == desk.StepTelephone || t.Item.TakenBy != ""
 	isCorrection := t.Correction != nil || t.Corrected || step == casefile.Correct || step == casefile.CorrectOnward
 	spansCases := t.Item.AllCases && t.Count > 1
-	return it.Rings || t.Signer != "" || t.ToCarry || isSetback || isCall || isCorrection || spansCases
+	return it.Rings || t.Kind == DraftTask || t.Kind == CarryTask || isSetback || isCall || isCorrection || spansCases
 }
 
 // isSharedWait reports whether an item is the wait for one of several states about one statement.
@@ -54,7 +53,7 @@ func (b *Board) holderOf(it Item, onlyAttacks bool) (holder *Situation) {
 func (s *Situation) fit(it Item) int {
 	t := it.Task
 	isInCase := it.Case != nil && slices.Contains(s.Cases, *it.Case)
-	isWithPeer := func(a *words.Attack) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
+	isWithPeer := func(a *AttackRow) bool { return a.First.Other == t.Peer || slices.Contains(a.Victims, t.Peer) }
 	switch {
 	case it.Status != s.Status:
 		return 0
@@ -113,7 +112,7 @@ func (s *Situation) addWaits() {
 	}
 }
 
-func (s *Situation) showsWait(t *words.Task) bool {
+func (s *Situation) showsWait(t *Task) bool {
 	isInLine := func(l *Line) bool {
 		return l.State == t.Peer && slices.ContainsFunc(l.Deadlines, func(d Deadline) bool { return d.Duty == t.Class })
 	}

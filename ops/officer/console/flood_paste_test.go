@@ -15,10 +15,10 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/terminal"
-	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -157,13 +157,10 @@ func (b *farBrowser) printStatus() string {
 	ctx, act := desk.BeginAct(b.Context())
 	defer act.End()
 	s := b.session()
-	v, err := s.Reader().StatusWithAllDuties(ctx)
-	b.must(err)
-	o := s.Reader().Overview(ctx, v, nil)
-	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(cases.Index), v)
-	b.must(err)
+	o := new(board.Overview)
+	b.must(s.Reader().ReadBoard(ctx, o, cases.BoardRequest{Parts: board.AllParts &^ board.UnsentPart}))
 	var out strings.Builder
-	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*words.Task) string { return "" })
+	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(o, func(*board.Task) string { return "" })
 	return codebook.WithoutIsolates(out.String())
 }
 

@@ -6,18 +6,19 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
 
 // withItsFlood returns a case and the other cases of its flood.
-func withItsFlood(c *words.ReportCase) []words.ReportCase {
-	return append([]words.ReportCase{*c}, c.Together...)
+func withItsFlood(c *board.ReportCase) []board.ReportCase {
+	return append([]board.ReportCase{*c}, c.Together...)
 }
 
 // isTakenBack reports whether a statement of a case is retracted, or replaced by a correction.
-func isTakenBack(c *words.ReportCase, e *words.Entry) bool {
+func isTakenBack(c *board.ReportCase, e *words.Entry) bool {
 	if c.File == nil || c.File.Find(e.ID) == nil {
 		return e.Retracted
 	}
@@ -25,7 +26,7 @@ func isTakenBack(c *words.ReportCase, e *words.Entry) bool {
 }
 
 // ticketLines gives the newest ticket number of each party, by which its own offices know the case.
-func (p *page) ticketLines(own *words.ReportCase) (lines []line) {
+func (p *page) ticketLines(own *board.ReportCase) (lines []line) {
 	var parties []hotline.Party
 	for _, c := range withItsFlood(own) {
 		for _, e := range slices.Backward(entriesOf(&c)) {
@@ -50,7 +51,7 @@ func ticketOf(body hotline.Body) string {
 
 // exhibitLines lists the evidence of a case: how it was obtained, and the name, size, label and
 // hash of its file, by which a reader can tell that a copy is the one that was signed.
-func (p *page) exhibitLines(own *words.ReportCase) (lines []line) {
+func (p *page) exhibitLines(own *board.ReportCase) (lines []line) {
 	for _, c := range withItsFlood(own) {
 		for _, e := range entriesOf(&c) {
 			evidence, ok := e.Body.(*hotline.Evidence)

@@ -7,13 +7,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/words"
 )
 
 // Promise: the report of a case has each party's ticket, and names each file of its evidence with
 // its hash. What was taken back does not pass for standing, and another's text stays text.
 func TestReportHasTicketsAndEvidence(t *testing.T) {
-	c := &words.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
+	c := &board.Case{CaseSummary: words.CaseSummary{State: words.CaseOpen, Status: hotline.Actual}}
 	var list []casefile.Statement
 	add := func(from hotline.Party, k hotline.Kind, re *hotline.ID, body hotline.Body) *hotline.ID {
 		e := entry(len(list), k, "")
@@ -34,7 +35,7 @@ func TestReportHasTicketsAndEvidence(t *testing.T) {
 
 	for _, l := range codebook.Languages {
 		var page strings.Builder
-		r := &words.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []words.ReportCase{{Case: c}}}
+		r := &board.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []board.ReportCase{{Case: c}}}
 		if err := Write(&page, r, codebook.Open(l)); err != nil {
 			t.Fatal(err)
 		}

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
@@ -163,7 +164,7 @@ func TestLockedWatchRecordsNoCall(t *testing.T) {
 	w.Refresh(t.Context())
 	record := func(more ...string) {
 		w.calls = []desk.Item{{DutyRow: (&desk.DutyView{Peer: "XB"}).Row()}}
-		w.status = new(desk.StatusView)
+		w.overview.Status = new(desk.StatusView)
 		for _, key := range append([]string{"t", "\r"}, more...) {
 			w.screen.HandleInput(t.Context(), key)
 		}
@@ -243,20 +244,22 @@ func TestWatchListsAttacks(t *testing.T) {
 	f := casefile.New(hotline.CaseID{}, []casefile.Statement{{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XA",
 		To: []hotline.Party{"XB"}, Requests: []hotline.Request{hotline.RequestStop}, Read: true}})
 	a := f.Attacks()[0]
-	row := words.Attack{CaseSummary: words.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
+	row := board.AttackRow{CaseSummary: words.CaseSummary{File: f, Status: hotline.Actual, Precedence: hotline.Flash},
 		First: a, Victims: []hotline.Party{"XA"}, Movers: a.Movers, Move: words.CaseAction{Do: string(a.Move)}}
-	many := slices.Repeat([]words.Attack{row}, 24)
+	many := slices.Repeat([]board.AttackRow{row}, 24)
 	for n := range many {
 		many[n].ID.ID[0] = byte(n)
 	}
-	for want, list := range map[string]words.Overview{
-		"from XB against XA":     {Attacks: []words.Attack{row}},
-		"Waiting for XB":         {Attacks: []words.Attack{row}},
+	failed := board.Overview{Status: new(desk.StatusView)}
+	failed.NoteRead(board.AttacksPart, desk.ErrNoAnswer)
+	for want, list := range map[string]board.Overview{
+		"from XB against XA":     {Attacks: []board.AttackRow{row}},
+		"Waiting for XB":         {Attacks: []board.AttackRow{row}},
 		"…  hotline status":      {Attacks: many},
 		"More attacks may go on": {UnreadCases: 1},
-		desk.ErrNoAnswer.Error(): {Agenda: words.Agenda{Unread: []error{desk.ErrNoAnswer}}},
+		desk.ErrNoAnswer.Error(): failed,
 	} {
-		w.slow = list
+		w.overview.Take(&list, board.SlowParts)
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {
 			t.Errorf("no %q in:\n%s", want, frame)
 		}

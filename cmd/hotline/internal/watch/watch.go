@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timing"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/history"
@@ -47,7 +48,7 @@ type Desk struct {
 	// The watch shares these with hotline status, release and show, so that all show the same.
 
 	// CommandFor returns the command with which this officer does a task, or "".
-	CommandFor func(*words.Task) string
+	CommandFor func(*board.Task) string
 	// WriteRelease prints the drafts of an act for their releaser, with their review.
 	WriteRelease func(context.Context, *terminal.Sheet, *officer.Act, *review.Review)
 	// WriteTable prints the drafts that ask many states at once.
@@ -64,22 +65,16 @@ type Watch struct {
 	Desk
 	screen *Screen // nil in line mode, which prints one line per event
 
-	open   []desk.DutyView  // for each element of rows, its first duty to acknowledge
-	rows   []desk.DutyRow   // statements awaiting our acknowledgement, most urgent first
-	count  uint64           // total number of statements awaiting our acknowledgement
-	drafts []words.Task     // drafts awaiting this officer's signature, most urgent first
-	agenda *words.Agenda    // all tasks, kept so that their statements are read only once
-	status *desk.StatusView // the source of agenda
-	alarms []words.Task     // what else rings for this officer, such as a call for the director
-	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
+	open   []desk.DutyView // for each element of rows, its first duty to acknowledge
+	rows   []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
+	count  uint64          // total number of statements awaiting our acknowledgement
+	drafts []board.Task    // drafts awaiting this officer's signature, most urgent first
+	alarms []board.Task    // what else rings for this officer, such as a call for the director
+	calls  []desk.Item     // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
-	// marked and markedCut are read with agenda.
-	marked    []words.MarkedCase
-	markedCut bool
-	// slow holds the parts of the screen's list that slowPartsLoop reads for the newest status in
-	// toRead.
-	slow   words.Overview
-	toRead chan *desk.StatusView
+	// overview holds all that is open. slowPartsLoop reads its slow parts for the status in toRead.
+	overview board.Overview
+	toRead   chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
@@ -119,7 +114,7 @@ func (w *Watch) Run(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	var keys <-chan string
-	slow := make(chan words.Overview)
+	slow := make(chan board.Overview)
 	if w.screen != nil {
 		wg.Go(func() { w.slowPartsLoop(ctx, slow) })
 		keys = w.screen.keys
@@ -139,7 +134,8 @@ func (w *Watch) Run(ctx context.Context) error {
 				w.ringBell()
 			}
 			w.lost = err
-		case w.slow = <-slow:
+		case parts := <-slow:
+			w.overview.Take(&parts, board.SlowParts)
 		case <-tick.C:
 			// No event reports a finding, or that a draft or a reject has expired.
 			if w.stale || w.lost == nil && timing.Between(w.asked, w.Now()) >= ringEvery {
@@ -230,20 +226,19 @@ func (w *Watch) Refresh(ctx context.Context) {
 	ctx, act := desk.BeginAct(desk.TrackStale(ctx)) // an earlier stale answer no longer counts
 	defer act.End()
 	w.current = false
-	asked := w.Time()
 	w.asked = w.Now()
-	v, err := w.Reader().StatusWithAllDuties(ctx)
-	if err != nil {
+	if err := w.readQuickParts(ctx); err != nil {
 		w.printError("no-status", err)
 		return
 	}
+	v := w.overview.Status
 	w.rows, w.count = words.WaitingRows(v)
-	w.open, w.drift, w.stale = nil, w.Profile().DriftSince(asked, v), false
+	w.open, w.drift, w.stale = nil, w.overview.Drift, false
 	for _, row := range w.rows {
 		w.open = append(w.open, row.Duty)
 	}
-	w.refreshAgenda(ctx, v)
-	w.current = !w.agenda.Stale
+	w.refreshAlarms()
+	w.current = !w.overview.Stale
 	w.refreshDrafts()
 	w.refreshCalls(ctx, v)
 	if w.screen != nil {

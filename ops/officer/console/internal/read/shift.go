@@ -133,16 +133,12 @@ func ProposeHandover(r *web.Request, i *session.Session) *HandoverProposal {
 
 // readLaggingParts reads now what the background may not have yet, since a handover must lack
 // nothing.
-func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatus) (err error) {
-	if !p.AttacksRead || p.AttacksMayLag() {
-		if p.Attacks, p.UnreadCases, err = i.Reader().Attacks(r.Context(), &i.Cases, p.Status); err != nil {
-			return err
-		}
-		p.NoteAttacksRead()
+func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatus) error {
+	request := cases.BoardRequest{Parts: board.BusinessPart, Index: &i.Cases}
+	if !p.IsRead(board.AttacksPart) || p.AttacksMayLag() {
+		request.Parts |= board.AttacksPart
 	}
-	if p.Business, p.OlderBusiness, err = i.Reader().Business(r.Context(), p.Status); err != nil {
-		return err
-	}
+	i.Reader().ReadBoard(r.Context(), &p.Overview, request)
 	return query.CheckCurrent(r.Context())
 }
 
@@ -165,7 +161,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 			s.Business.add(row)
 		}
 	}
-	s.Withdrawn = readWithdrawn(r, i, l.Overview, p.Status)
+	s.Withdrawn = readWithdrawn(r, i, l.Overview)
 	for _, c := range s.Withdrawn.Cases {
 		s.quote(c.Label)
 	}
@@ -182,11 +178,11 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	return s
 }
 
-func readWithdrawn(r *web.Request, i *session.Session, open *words.Overview, status *desk.StatusView) cases.Withdrawn {
+func readWithdrawn(r *web.Request, i *session.Session, open *board.Overview) cases.Withdrawn {
 	if !i.FindCases(cases.CaseFilter{}, 0).Whole { // as just after the desk has started
-		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, status, r.Formatter())
+		return i.Withdrawn.Read(r.Context(), i.Log(), nil, open, r.Formatter())
 	}
-	return i.Withdrawn.Read(r.Context(), i.Log(), &i.Cases, open, status, r.Formatter())
+	return i.Withdrawn.Read(r.Context(), i.Log(), &i.Cases, open, r.Formatter())
 }
 
 // isNotHandedOver reports whether the next shift need not hear of an item. Beside what no handover
@@ -201,7 +197,7 @@ func isNotHandedOver(it board.Item) bool {
 // addItem puts an item of the list into its part of the handover.
 func (s *shift) addItem(r *web.Request, i *session.Session, it *board.Item) {
 	switch t := it.Task; {
-	case t != nil && t.Signer != "":
+	case t != nil && t.Kind == board.DraftTask:
 		s.addDraft(r, i, t)
 	case isNotHandedOver(*it), s.isToldElsewhere(it):
 	case it.Kind == board.HitsItem:
@@ -210,7 +206,7 @@ func (s *shift) addItem(r *web.Request, i *session.Session, it *board.Item) {
 		s.Omitted++
 	case t != nil:
 		title, ofTitle := s.titleOf(r, it.Case)
-		words, ofWords := quoteSubject(r, i, t)
+		words, ofWords := s.nameSubject(r, t)
 		s.quote(ofWords)
 		label := hotline.StrictestTLP(it.TLP, ofTitle, ofWords)
 		s.Pressing = append(s.Pressing, pressingItem{title + summarizeTask(r, t) + words, label})
@@ -245,7 +241,7 @@ func (s *shift) isToldElsewhere(it *board.Item) bool {
 	}
 	_, isStep := casefile.Action(t.Item.Cause).Form()
 	switch {
-	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "" || t.ToCarry:
+	case t.Item.Step == desk.StepTelephone || t.Item.TakenBy != "" || t.Kind == board.CarryTask:
 		return false
 	case t.Item.Cause == desk.CauseDirector && t.Case != nil:
 		return true
@@ -257,10 +253,10 @@ func (s *shift) isToldElsewhere(it *board.Item) bool {
 }
 
 // addDraft adds the drafts for which a task stands.
-func (s *shift) addDraft(r *web.Request, i *session.Session, t *words.Task) {
+func (s *shift) addDraft(r *web.Request, i *session.Session, t *board.Task) {
 	drafts := t.Parts
 	if drafts == nil {
-		drafts = append([]words.Task{*t}, t.Together...)
+		drafts = append([]board.Task{*t}, t.Together...)
 	}
 	for _, d := range drafts {
 		isHandover := d.Header.Kind == hotline.KindHandover
@@ -268,7 +264,7 @@ func (s *shift) addDraft(r *web.Request, i *session.Session, t *words.Task) {
 			s.quote(d.TLP())
 		}
 		s.Drafts = append(s.Drafts, shiftDraft{d.Subject, d.Status, r.Formatter().Headline(d.Header, d.Body, i.Party()), d.Signer,
-			isHandover, d.Action == words.Release})
+			isHandover, d.Action == board.Release})
 	}
 }
 
@@ -330,7 +326,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 // hasAttack reports whether a case has a row of its own among the attacks.
 func (s *shift) hasAttack(id hotline.CaseID) bool {
 	return slices.ContainsFunc(s.Attacks.Rows, func(x *situationRow) bool {
-		return slices.ContainsFunc(x.Rows, func(a *words.Attack) bool { return a.ID == id })
+		return slices.ContainsFunc(x.Rows, func(a *board.AttackRow) bool { return a.ID == id })
 	})
 }
 
@@ -347,18 +343,32 @@ func (s *shift) HasDistantForm() bool {
 // quote notes that the proposed text has words of a statement with this label.
 func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
 
-// quoteSubject returns the first words of the one statement that a duty outside any case is about,
-// after a space, and their label. It has no title by which the next shift could know it. For other
-// tasks the words are "".
-func quoteSubject(r *web.Request, i *session.Session, t *words.Task) (string, hotline.TLP) {
-	if t.Class == 0 || t.Case != nil || t.Count > 1 || t.Subject.IsZero() {
+// nameSubject names the one statement that a task is about, after a space, and returns the label of
+// that text. The next shift finds a statement in a case by the id, so a stricter one gets only that
+// and its kind, and does not narrow the readers of the whole handover.
+func (s *shift) nameSubject(r *web.Request, t *board.Task) (string, hotline.TLP) {
+	if t.Count > 1 || t.Subject.IsZero() || t.Kind == board.LostTask {
 		return "", 0
 	}
-	o := i.CachedStatement(r.Context(), t.Subject)
-	if o == nil || history.TextOf(o.Body) == "" {
-		return "", 0
+	h, body, label := t.Header, t.Body, t.TLP()
+	if h == nil && t.Class != 0 { // the agenda reads only its first statements
+		if o := s.in.CachedStatement(r.Context(), t.Subject); o != nil {
+			h, body, label = &o.Header, o.Body, o.Label()
+		}
 	}
-	return " “" + r.Isolate(r.Formatter().FirstWords(o.Body)) + "”", o.Label()
+
+	id := r.Isolate(t.Subject.Short())
+	switch {
+	case h == nil:
+		return " " + id, 0
+	case t.Case != nil && label < s.TLP:
+		return " " + codebook.Sentence(r.KindName(h.Kind)) + " " + id, 0
+	}
+	text := " " + r.Formatter().Headline(h, body, s.in.Party())
+	if history.TextOf(body) != "" {
+		text += " “" + r.Isolate(r.Formatter().FirstWords(body)) + "”"
+	}
+	return text, label
 }
 
 // SummaryID changes with the proposed text. An edited text keeps the id of its proposal, so the
@@ -497,9 +507,9 @@ func markUnlessActual(r *web.Request, status hotline.Status, line string) string
 }
 
 // summarizeTask words a task with its urgency, its deadline, and who has telephoned about it.
-func summarizeTask(r *web.Request, t *words.Task) string {
+func summarizeTask(r *web.Request, t *board.Task) string {
 	p := r.Formatter()
-	name := p.TaskName(t)
+	name := board.TaskName(p, t)
 	if t.Count > 1 {
 		name += " ×" + strconv.FormatUint(t.Count, 10)
 	}
@@ -510,7 +520,7 @@ func summarizeTask(r *web.Request, t *words.Task) string {
 	if t.Deadline != 0 {
 		about = append(about, summarizeDeadline(r, t.Deadline))
 	}
-	if t.Action == words.SendAgain { // the successor's desk does not know it
+	if t.Kind == board.LostTask { // the successor's desk does not know it
 		about = append(about, r.KindName(t.Header.Kind), p.PartyNames(t.Header.To), r.Isolate(t.Subject.Short()))
 	}
 	if about != nil {
@@ -572,7 +582,7 @@ func summarizeSituation(r *web.Request, s *situationRow, rest *board.Text) strin
 
 // summarizeSources returns a line with the newest sources of an attack, or "". It only counts those
 // with a stricter label than the row's, so that they do not narrow the readers of a whole handover.
-func summarizeSources(r *web.Request, a *words.Attack) string {
+func summarizeSources(r *web.Request, a *board.AttackRow) string {
 	if newest := history.NewestRound(a.File, a.First.Lists); newest != nil && history.TrafficOf(newest.Body).Omitted > 0 {
 		return "" // some of a sample would pass for all, and the table counts them
 	}

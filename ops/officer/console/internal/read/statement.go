@@ -1,7 +1,6 @@
 package read
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
 	"example.org/hotline/ops/officer/form"
@@ -188,11 +188,10 @@ func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error
 	d := &list[n]
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine: d.Next() == i.Self.Key.ID()}
-	if a := i.CurrentStatus().Agenda; a != nil {
-		for _, t := range slices.Concat(a.Alarms, a.Tasks) {
-			if t.Stalled && t.Subject == d.Statement.ID {
-				f.Stalled, f.Mine = r.Formatter().TaskName(&t)+".", false
-			}
+	a := i.CurrentStatus().Agenda
+	for _, t := range slices.Concat(a.Alarms, a.Tasks) {
+		if t.Stalled && t.Subject == d.Statement.ID {
+			f.Stalled, f.Mine = board.TaskName(r.Formatter(), &t)+".", false
 		}
 	}
 	if isStalled := f.Stalled != ""; isStalled || slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID()) {
@@ -224,9 +223,9 @@ func deliverySteps(r *web.Request, i *session.Session, it *desk.InboxItem) (step
 		return steps
 	}
 	i.RefreshIfSigned(r.Context())
-	for _, t := range cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda)).Tasks {
+	for _, t := range i.CurrentStatus().Agenda.Tasks {
 		if t.File != "" && t.Subject == it.ID {
-			steps = append(steps, deliveryStep{Party: t.Peer, Text: r.Formatter().TaskName(&t), CSSClass: "current"})
+			steps = append(steps, deliveryStep{Party: t.Peer, Text: board.TaskName(r.Formatter(), &t), CSSClass: "current"})
 		}
 	}
 	return steps

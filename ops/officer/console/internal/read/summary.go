@@ -118,12 +118,12 @@ func (c caseLine) NextDebt() *debt {
 func (c caseLine) ShowsState() bool { return c.State != words.CaseSettled || c.Steps == nil }
 
 // stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
-func stepsIn(i *session.Session, id hotline.CaseID) (steps []words.Task) {
-	a := cmp.Or(i.CurrentStatus().Agenda, new(words.Agenda))
-	for _, list := range [][]words.Task{a.Alarms, a.Tasks, a.Waits} {
+func stepsIn(i *session.Session, id hotline.CaseID) (steps []board.Task) {
+	a := i.CurrentStatus().Agenda
+	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for n := range list {
 			if t := &list[n]; t.Case != nil && *t.Case == id {
-				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Stop {
+				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Kind == board.StopTask {
 					steps = append(steps, *t)
 				}
 			}
@@ -132,16 +132,10 @@ func stepsIn(i *session.Session, id hotline.CaseID) (steps []words.Task) {
 	return steps
 }
 
-// openVotesIn returns the rows of a case's questions that have not closed. A vote is no duty, so
-// the case alone would look settled.
-func openVotesIn(i *session.Session, id hotline.CaseID) (votes []words.Task) {
-	for _, t := range i.CurrentStatus().Business {
-		isOpenVote := t.Business.Count != nil && !t.Business.Closed
-		if isOpenVote && t.Case != nil && *t.Case == id {
-			votes = append(votes, t)
-		}
-	}
-	return votes
+// runningIn returns the votes and the notices that keep a case open.
+func runningIn(i *session.Session, id hotline.CaseID) []board.Task {
+	p := i.CurrentStatus()
+	return slices.DeleteFunc(p.RunningBusiness(i.Time()+p.Drift), func(t board.Task) bool { return *t.Case != id })
 }
 
 // listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
@@ -187,8 +181,8 @@ func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
 func (c *caseLine) addSteps(r *web.Request) {
 	const most = 4
 	for _, id := range append([]hotline.CaseID{c.ID}, c.others...) {
-		for _, t := range append(stepsIn(c.in, id), openVotesIn(c.in, id)...) {
-			c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
+		for _, t := range append(stepsIn(c.in, id), runningIn(c.in, id)...) {
+			c.Steps = append(c.Steps, board.TaskName(r.Formatter(), &t))
 		}
 	}
 	if c.others != nil && len(c.Steps) > most {

@@ -1,4 +1,4 @@
-package words_test
+package board_test
 
 import (
 	"slices"
@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/ops/officer/words"
+	"example.org/hotline/ops/officer/board"
 )
 
 // Promise: a row says what the author of a warning calls the event, also what it called it before,
@@ -52,19 +52,15 @@ func TestAccidentIsCalledOne(t *testing.T) {
 		if a.Urgency != hotline.Flash || !slices.Equal(a.Movers, []hotline.Party{"XA"}) {
 			t.Errorf("%s: %s, and the turn of %v", name, a.Urgency, a.Movers)
 		}
-		row := f.AttackText(&words.Attack{First: a, Victims: []hotline.Party{"XB"}}, "XB")
-		var lines string
-		for _, l := range row.Lines {
-			lines += l.Text
-		}
+		row := board.TextOfRow(f, &board.AttackRow{First: a, Victims: []hotline.Party{"XB"}}, "XB")
 		for _, want := range c.want {
-			if !strings.Contains(lines, want) || !strings.Contains(row.Sentence, want) {
-				t.Errorf("%s: %q or %q lacks %q", name, lines, row.Sentence, want)
+			if !strings.Contains(row.Sentence, want) {
+				t.Errorf("%s: %q lacks %q", name, row.Sentence, want)
 			}
 		}
 		isAccident := slices.Contains(c.warner, accident) && c.warner[0] != attack
-		if len(a.Natures) != len(c.want) || strings.Contains(lines, f.Text("console.word-warns")) == isAccident {
-			t.Errorf("%s: %q", name, lines)
+		if len(a.Natures) != len(c.want) || strings.Contains(row.Sentence, f.Text("console.word-warns")) == isAccident {
+			t.Errorf("%s: %q", name, row.Sentence)
 		}
 	}
 }

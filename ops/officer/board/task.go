@@ -1,35 +1,15 @@
-package words
+package board
 
 import (
 	"cmp"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/words"
 )
-
-// Agenda is what is open at an officer's desk.
-type Agenda struct {
-	Alarms []Task  // what rings until somebody acts, the most urgent first
-	Tasks  []Task  // what else this officer can do
-	Waits  []Task  // what colleagues and other parties have to do
-	More   uint64  // duties that the group did not list
-	Unread []error // why some drafts are missing
-	Lost   []Lost  // what the nodes have lost of this desk's statements; each is among Alarms
-	// ForColleague is set if something urgent of ours waits that this officer cannot do. A ladder
-	// may page anybody for it.
-	ForColleague bool
-	// Named is set if this officer is paged for something urgent that is no task, such as a hit.
-	Named bool
-	// Officer is the name of this officer, and MayTriage says that they can act on sensor hits.
-	Officer   string
-	MayTriage bool
-	// Stale is set if a node that has not caught up has answered, so empty lists prove nothing. It
-	// needs a context from desk.TrackStale.
-	Stale bool
-	Files map[hotline.CaseID]*casefile.File // the cases that were read for corrections
-}
 
 // Action is what an officer can do about a task.
 type Action uint8
@@ -44,8 +24,24 @@ const (
 	SendAgain             // send a lost statement again, or give it up
 )
 
+// TaskKind says what a task is, and so which of its fields are set.
+type TaskKind uint8
+
+// The kinds of task.
+const (
+	ListedTask TaskKind = iota // a duty, a setback or a next step that our group lists; Item says which
+	StopTask                   // the duty to answer a request to stop traffic, which cannot wait for its deadline
+	DraftTask                  // a draft that waits for Signer
+	// CarryTask is to write an envelope for Peer, or to hand over File. With DutyAwait, the
+	// envelope has left this officer's outbox, or is in that of Item.Who.
+	CarryTask
+	LostTask     // a statement of this desk that the nodes have lost
+	BusinessTask // a row of open business for which we have no duty
+)
+
 // Task is one item that needs a person, or one open question. Class is zero unless it is a duty.
 type Task struct {
+	Kind TaskKind
 	desk.DutyView
 	// how many similar duties the task represents, and how many of them are overdue
 	Count, Late uint64
@@ -60,7 +56,10 @@ type Task struct {
 	OtherSeat bool   // officers of another seat have to acknowledge it
 	// Retracted is set if the subject's author has taken it back. See [Task.ShowsRetraction].
 	Retracted bool
-	// Corrected is set instead if a correction has only taken back the values in Wrong.
+	// Overtaken is set if the subject says whether traffic goes on, and its author has said so anew
+	// in a statement that waits too.
+	Overtaken bool
+	// Corrected is set in place of Retracted if a correction has only taken back Wrong.
 	Corrected bool
 	Wrong     []string
 	// Quoted is the label of Wrong and Added, which are known even if Header was not read.
@@ -74,13 +73,8 @@ type Task struct {
 	Item    desk.Item
 	Command string // takes the next step of a case, or writes an envelope; "" for other tasks
 	File    string // the path of an envelope that an officer must hand to Peer, or ""
-	// ToCarry is set if the task is to write an envelope for Peer, or to hand one over. With
-	// DutyAwait, the envelope has left this officer's outbox, or is in that of Item.Who.
-	ToCarry bool
-	// AlsoTo holds the other addressees for which the same is true of this statement.
+	// AlsoTo holds the other addressees of a CarryTask for which the same is true.
 	AlsoTo []hotline.Party `json:"-"`
-	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
-	Stop bool
 	// Correction is set if the task stands for Parts, the waiting statements of one correction.
 	// The drafts of a correction have only Parts.
 	Correction *casefile.Correction
@@ -92,8 +86,8 @@ type Task struct {
 	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step
 	// that rests, and 2 for a report that has more than an hour left.
 	Rank int
-	// Business is set if the task is a row of open business.
-	Business *BusinessRow `json:"-"`
+	// Business is set for a BusinessTask, and for a duty to answer such a row.
+	Business *words.BusinessRow `json:"-"`
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that
@@ -149,4 +143,29 @@ func CompareDeadlines(a, b *Task) int {
 // FormSubject returns the statement that the task's form is about.
 func (t *Task) FormSubject() hotline.ID {
 	return history.ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header)
+}
+
+// TLP returns the strictest label of what a task quotes, or 0 if its statement was not read.
+func (t *Task) TLP() (label hotline.TLP) {
+	if label = t.Quoted; t.Header != nil {
+		label = hotline.StrictestTLP(label, t.Header.TLP)
+	}
+	if t.Correction != nil {
+		label = hotline.StrictestTLP(label, t.Correction.Label())
+	}
+	for _, part := range slices.Concat(t.Parts, t.Together) {
+		label = hotline.StrictestTLP(label, part.TLP())
+	}
+	return label
+}
+
+// TaskOfLost returns the alarm for l. It names no case, because the nodes may have lost that too.
+func TaskOfLost(l *words.Lost) Task {
+	duty := desk.DutyView{Subject: l.ID, Peer: l.To[0], Status: l.Status, Precedence: l.Precedence, Opened: l.Found}
+	it := desk.Item{Cause: words.CauseLost, DutyRow: desk.DutyRow{Duty: duty, Count: 1}, Step: desk.StepLook, Rings: true}
+	if l.Draft {
+		it.Cause = words.CauseDraftLost
+	}
+	return Task{Kind: LostTask, DutyView: duty, Count: 1, Item: it, Header: l.Header, Action: SendAgain,
+		Retracted: l.Retracted, Command: "hotline retry " + l.ID.Short()}
 }
