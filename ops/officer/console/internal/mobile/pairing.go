@@ -112,7 +112,7 @@ func (s *Site) pair(ctx context.Context, c *call) (*reply, error) {
 		return nil, errCode
 	}
 	defer s.desk.Changed()
-	t, err := verifyCreation(s.config, code.challenge, c.Answer)
+	t, err := verifyCreation(ctx, s.config, code.challenge, c.Answer)
 	if err != nil {
 		return nil, err
 	}

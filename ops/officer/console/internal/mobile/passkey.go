@@ -1,6 +1,7 @@
 package mobile
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
@@ -43,13 +44,13 @@ func newCreation(s *officer.Session, l *List) *creation {
 
 // verifyCreation returns the telephone of a passkey that was made for this site and challenge,
 // with its user verified. Any make of telephone will do, so no attestation is demanded.
-func verifyCreation(c *config, challenge string, answer json.RawMessage) (*Telephone, error) {
+func verifyCreation(ctx context.Context, c *config, challenge string, answer json.RawMessage) (*Telephone, error) {
 	made, err := protocol.ParseCredentialCreationResponseBytes(answer)
 	if err != nil {
 		return nil, errPasskey
 	}
 	const crossOrigin, userVerified, userPresent = false, true, true
-	if _, err := made.Verify(challenge, c.host, []string{c.origin}, nil, nil, protocol.TopOriginExplicitVerificationMode,
+	if _, err := made.Verify(ctx, challenge, c.host, []string{c.origin}, nil, nil, protocol.TopOriginExplicitVerificationMode,
 		crossOrigin, userVerified, userPresent, nil, algorithms, protocol.AttestationPolicy{},
 		protocol.SignaturePolicy{}); err != nil {
 		return nil, errPasskey
