@@ -87,6 +87,9 @@ func coded(t *testing.T) map[Key]string {
 	}
 	add("a page of the ledger", Offices, offices...)
 	add("hotline.Rung", Offices, "desk", "deputy", "second-site", "director", "voice", "authority")
+	for _, c := range constants(t, wordCodes, "WordCode") {
+		want[Key("console.word-"+c)] = "prose.WordCode"
+	}
 	for prefix, codes := range situationCodes(t) {
 		if len(codes) == 0 {
 			t.Errorf("situation.%s: no code was found", prefix)
@@ -97,6 +100,8 @@ func coded(t *testing.T) map[Key]string {
 	}
 	return want
 }
+
+const wordCodes = "../../ops/officer/prose/word_codes.go"
 
 // situationCodes returns the codes from which package board makes keys, by their prefix.
 func situationCodes(t *testing.T) map[string][]string {
@@ -114,14 +119,7 @@ func situationCodes(t *testing.T) map[string][]string {
 		[]hotline.Duty{hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyAwaitReply, hotline.DutyReply}) {
 		codes["due"] = append(codes["due"], d.String())
 	}
-	source(t, "../../ops/officer/prose/victim.go", func(n ast.Node) {
-		if lit, ok := n.(*ast.BasicLit); ok {
-			code, isWord := strings.CutPrefix(literal(lit), "console.word-")
-			if isWord && code != "ground" {
-				codes["said"] = append(codes["said"], strings.TrimSuffix(code, "-incident"))
-			}
-		}
-	})
+	codes["said"] = append(codes["said"], constants(t, wordCodes, "WordCode")...)
 	source(t, dir+"saying.go", func(n ast.Node) {
 		v, ok := n.(*ast.ValueSpec)
 		// A claim and another statement are worded by their facts and their kind.

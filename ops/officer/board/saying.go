@@ -3,7 +3,6 @@ package board
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -101,12 +100,11 @@ func newSaying(code string, x *casefile.Statement) Saying {
 }
 
 func wordOf(w casefile.LastWord, a *casefile.Attack) Saying {
-	sentence, further := prose.MeaningOf(w, a)
-	_, code, _ := strings.Cut(string(sentence), "word-")
-	if code != "warns-incident" && code != "reports-incident" {
-		code = strings.TrimSuffix(code, "-incident") // the others read alike for an attack
+	code, further := prose.MeaningOf(w, a)
+	x := newSaying(string(code), w.Statement)
+	if (code == prose.WordWarns || code == prose.WordReports) && prose.SpeaksOfIncident(w, a) {
+		x.Code += "-incident" // the others read alike for an attack
 	}
-	x := newSaying(code, w.Statement)
 	x.IsWord, x.Further = true, further
 	x.Ground = hotline.AsReply(w.Body).Ground
 	x.Outcomes = slices.DeleteFunc(slices.Clone(w.Outcomes), func(o hotline.Outcome) bool { return o.Request == hotline.RequestStop })

@@ -31,8 +31,11 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
+			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|"console\.)([a-z-]*[a-z])"`).FindAllSubmatch(text, -1) {
 				named["console."+string(m[1])] = true
+			}
+			for _, m := range regexp.MustCompile(`WordCode = "([a-z-]+)"`).FindAllSubmatch(text, -1) {
+				named["console.word-"+string(m[1])] = true
 			}
 		}
 	}

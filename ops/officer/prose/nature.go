@@ -27,10 +27,10 @@ func NatureName(b *codebook.Book, code uint8) string {
 }
 
 // incidentTexts replaces the texts of LastWord that speak of an attack.
-var incidentTexts = map[codebook.Key]codebook.Key{
-	"console.word-warns":       "console.word-warns-incident",
-	"console.word-reports":     "console.word-reports-incident",
-	"console.word-ongoing":     "console.word-ongoing-incident",
-	"console.word-contained":   "console.word-contained-incident",
-	"console.word-marks-ended": "console.word-marks-ended-incident",
+var incidentTexts = map[WordCode]codebook.Key{
+	WordWarns:      "console.word-warns-incident",
+	WordReports:    "console.word-reports-incident",
+	wordOngoing:    "console.word-ongoing-incident",
+	wordContained:  "console.word-contained-incident",
+	wordMarksEnded: "console.word-marks-ended-incident",
 }

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // This file recognises the lines that a desk has put into a signed text, and says them in the
@@ -17,13 +18,13 @@ import (
 // own words, if any, and one text can have lines in several.
 
 // written lists the texts that a desk signs in its own language. None of them may ever change.
-var written = slices.AppendSeq([]codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
+var written = append([]codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
 	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question",
 	"write.adds-traffic", "write.passes-sources", "write.final-words", "write.refused-by", "write.asks-permission",
 	"write.disowned-further", "write.passes-back", "console.word-leads-to", "write.reason-not-passed",
 	"write.not-found-further", "write.flood-forged", "write.flood-sample", "write.flood-list",
 	"write.lists-again", "write.replaces-ours", "write.onward-goes-on", "write.warn-rows-unread"},
-	maps.Values(wordTexts))
+	seq.Map(slices.Collect(maps.Values(wordCodes)), WordCode.key)...)
 
 // LineTest is the text of a test of the line. It is signed in English.
 const LineTest codebook.Key = "write.line-test"

@@ -21,57 +21,60 @@ func Word(b *codebook.Book, w *casefile.Attack, victim string) string {
 	return b.Text(key, "party", victim)
 }
 
-var wordTexts = map[casefile.Meaning]codebook.Key{casefile.Warns: "console.word-warns",
-	casefile.NamesSource: "console.word-source", casefile.NamesTraffic: "console.word-traffic",
-	casefile.MarksOngoing: "console.word-ongoing", casefile.MarksContained: "console.word-contained",
-	casefile.MarksEnded: "console.word-marks-ended", casefile.AsksToStop: "console.word-asks",
-	casefile.SeesTraffic: "console.word-continues", casefile.SeesEnd: "console.word-ended",
-	casefile.SeesTrafficAndAsks: "console.word-continues-asks"}
+var wordCodes = map[casefile.Meaning]WordCode{casefile.Warns: WordWarns,
+	casefile.NamesSource: wordSource, casefile.NamesTraffic: wordTraffic,
+	casefile.MarksOngoing: wordOngoing, casefile.MarksContained: wordContained,
+	casefile.MarksEnded: wordMarksEnded, casefile.AsksToStop: wordAsks,
+	casefile.SeesTraffic: wordContinues, casefile.SeesEnd: wordEnded,
+	casefile.SeesTrafficAndAsks: wordContinuesAsks}
 
-var answerTexts = map[casefile.Answer]codebook.Key{casefile.SaidStopped: "console.word-stopped",
-	casefile.NotFound: "console.word-not-found", casefile.NotOurs: "console.word-not-ours",
-	casefile.LeadsOn: "console.word-leads-on", casefile.Declined: "console.word-declined",
-	casefile.NoResult: "console.word-answered"}
+var answerCodes = map[casefile.Answer]WordCode{casefile.SaidStopped: wordStopped,
+	casefile.NotFound: wordNotFound, casefile.NotOurs: wordNotOurs,
+	casefile.LeadsOn: wordLeadsOn, casefile.Declined: wordDeclined,
+	casefile.NoResult: wordAnswered}
 
-// MeaningOf tells what one side has last said in an attack. It returns the key of that sentence,
-// and the further state that the sentence names, if any.
-func MeaningOf(w casefile.LastWord, in *casefile.Attack) (sentence codebook.Key, further hotline.Party) {
+// MeaningOf tells what one side has last said in an attack. It returns the code, and the further
+// state that its sentence names, if any.
+func MeaningOf(w casefile.LastWord, in *casefile.Attack) (code WordCode, further hotline.Party) {
 	reply := hotline.AsReply(w.Body)
-	// The line has the time of w, so a later change of mind must not make it speak of an attack.
-	wasAccident := slices.ContainsFunc(in.Natures, func(n casefile.Nature) bool { return n.From == in.Other && n.NamesAccident() })
-	ofEvent := func(key codebook.Key) codebook.Key {
-		if wasAccident && w.NatureCode() != casefile.NatureAttack {
-			return cmp.Or(incidentTexts[key], key)
-		}
-		return key
-	}
 	switch {
 	case w.Means == casefile.Warns && w.Kind == hotline.KindThirdPartyReport:
-		return ofEvent("console.word-reports"), ""
+		return WordReports, ""
 	case w.Means == casefile.MarksEnded && w.Body == nil:
-		return "console.word-final", ""
+		return wordFinal, ""
 	case w.Means != casefile.Answers:
-		return ofEvent(wordTexts[w.Means]), ""
+		return wordCodes[w.Means], ""
 	case w.Answer == casefile.LeadsOn && reply.LeadsTo != "":
-		return "console.word-leads-to", reply.LeadsTo
+		return wordLeadsTo, reply.LeadsTo
 	case w.Answer == casefile.NotFound && PassesNotFoundBack(reply):
-		return "console.word-passes-not-found", ""
+		return wordPassesNotFound, ""
 	case w.Answer != casefile.Declined:
-		return answerTexts[w.Answer], ""
+		return answerCodes[w.Answer], ""
 	// The codes of a refusal say "we decline" even if the sender only forwards another's refusal.
 	case PassesRefusalBack(reply) && in.LeadsTo != "":
-		return "console.word-passes-back-of", in.LeadsTo
+		return wordPassesBackOf, in.LeadsTo
 	case PassesRefusalBack(reply):
-		return "console.word-passes-back", ""
+		return wordPassesBack, ""
 	case w.OnTrail:
-		return "console.word-declined-on-trail", ""
+		return wordDeclinedOnTrail, ""
 	}
-	return "console.word-declined", ""
+	return wordDeclined, ""
+}
+
+// SpeaksOfIncident reports whether a last word must not be said to speak of an attack.
+func SpeaksOfIncident(w casefile.LastWord, in *casefile.Attack) bool {
+	// The line has the time of w, so a later change of mind must not make it speak of an attack.
+	wasAccident := slices.ContainsFunc(in.Natures, func(n casefile.Nature) bool { return n.From == in.Other && n.NamesAccident() })
+	return wasAccident && w.NatureCode() != casefile.NatureAttack
 }
 
 // LastWord describes what one side has last said in an attack, without naming that side.
 func LastWord(b *codebook.Book, w casefile.LastWord, in *casefile.Attack) string {
-	sentence, further := MeaningOf(w, in)
+	code, further := MeaningOf(w, in)
+	sentence := code.key()
+	if SpeaksOfIncident(w, in) {
+		sentence = cmp.Or(incidentTexts[code], sentence)
+	}
 	text := b.Text(sentence, "party", b.Named(string(further)))
 	if ground := hotline.AsReply(w.Body).Ground; w.Answer == casefile.Declined && ground != 0 {
 		text += " " + b.Text("console.word-ground", "words", b.Fact("ground", int(ground)))
@@ -96,7 +99,7 @@ func PassedBack(s *casefile.Step) string {
 	lines := []string{English("write.passes-back", "party", string(s.Party))}
 	w := s.Untold.Word
 	if w.Means != 0 && w.Answer != casefile.SaidStopped {
-		lines = append(lines, English(wordTexts[w.Means]))
+		lines = append(lines, English(wordCodes[w.Means].key()))
 	}
 	for _, q := range s.Further {
 		lines = append(lines, outcomeLines(q)...)
@@ -126,7 +129,7 @@ func outcomeLines(q *casefile.Request) (lines []string) {
 		lines = append(lines, b.Fact("ground", int(ground)))
 	}
 	if to := q.Details(hotline.ResultLeadsOn).LeadsTo; to != "" {
-		lines = append(lines, English("console.word-leads-to", "party", string(to)))
+		lines = append(lines, English(wordLeadsTo.key(), "party", string(to)))
 	}
 	return lines
 }
