@@ -58,7 +58,7 @@ func (d *memoryDesk) expectListed(m *compose.Message, k hotline.Kind, values ...
 }
 
 func hasRemark(m *compose.Message, name string) bool {
-	_, ok := maps.Collect(compose.EachRemark(m))[name]
+	_, ok := maps.Collect(compose.EachRemark(m, inEnglish().UTC))[name]
 	return ok
 }
 

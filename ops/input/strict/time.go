@@ -18,6 +18,8 @@ const withOffset = 4
 // offset. A time without an offset counts as UTC and gives zoned = false: a caller that prints the
 // time should then name the zone.
 func Time(text string) (t time.Time, zoned bool, err error) {
+	// A time that is copied from a screen may have hyphens that do not break.
+	text = strings.ReplaceAll(text, "\u2011", "-")
 	s := strings.ToUpper(Plain(text))
 	s = strings.TrimSuffix(strings.TrimSuffix(s, " UTC"), " GMT")
 	named := s != strings.ToUpper(Plain(text))

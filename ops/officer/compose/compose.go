@@ -24,7 +24,6 @@ import (
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -297,7 +296,7 @@ func (s *Composer) setDetectionTime(m *Message) {
 	}
 	const day = 24 * 3600_000
 	if s.Time()-m.Detected > day {
-		m.addRemark("first-sight-old", "time", prose.Clock(m.Detected))
+		m.addTimedRemark("first-sight-old", m.Detected)
 	}
 }
 

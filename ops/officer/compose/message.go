@@ -126,10 +126,11 @@ func ToldOf(m *Message) *history.Told { return m.told }
 
 // EachRemark yields what only composing can know, for the review to show: what was assumed, who gets
 // which targets, and what goes to nobody. Each is a text of the codebook's group "say".
-func EachRemark(m *Message) iter.Seq2[string, []string] {
+// clock writes the times in them.
+func EachRemark(m *Message, clock func(hotline.Time) string) iter.Seq2[string, []string] {
 	return func(yield func(name string, args []string) bool) {
 		for _, r := range m.allRemarks() {
-			if !yield(r.name, r.args) {
+			if !yield(r.name, r.slots(clock)) {
 				return
 			}
 		}

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/prose"
 )
 
 // addDerivedBodyFields adds the parts of a body that do not come from answers, such as a question's
@@ -50,7 +49,7 @@ func (s *Composer) addDerivedBodyFields(m *Message, in *form.Input, subject hotl
 // issue would tell every reader that it may count.
 func CheckStillOpen(m *Message, now hotline.Time) error {
 	if m.openUntil != 0 && m.openUntil <= now {
-		return fault.Say(hotline.CodeNotOwed, "", "vote-closed", "time", prose.Clock(m.openUntil))
+		return fault.Say(hotline.CodeNotOwed, "", "vote-closed", "time", m.openUntil)
 	}
 	return nil
 }
@@ -114,7 +113,7 @@ func (s *Composer) countAndAddressTally(m *Message) error {
 			"most", hotline.MaxAddressees)
 	case s.Time() < n.Closes:
 		return fault.Say(hotline.CodeNotOwed, "hotline question show "+st.ID.Short()+" shows the count", "tally-early",
-			"time", prose.Clock(n.Closes))
+			"time", n.Closes)
 	}
 	m.Re, m.digest, m.Body = nil, st.Header.Digest, n.Tally()
 	m.To = slices.DeleteFunc(s.FilterAddressable(n.Asked),

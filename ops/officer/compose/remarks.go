@@ -24,19 +24,29 @@ import (
 type remark struct {
 	name string
 	args []string
+	at   hotline.Time // fills the slot "time", if the sentence has one
+}
+
+// slots returns the names and values of the sentence's slots. clock writes its time.
+func (r remark) slots(clock func(hotline.Time) string) []string {
+	return append(slices.Clone(r.args), "time", clock(r.at))
 }
 
 // in words the remark. The option of a question may be in another language than the reader's.
 func (r remark) in(b *codebook.Book) string {
-	args := slices.Clone(r.args)
-	if len(args) > 1 && args[0] == "option" {
+	args := r.slots(prose.Clock)
+	if args[0] == "option" {
 		args[1] = prose.OneLine(prose.Option(b, args[1]))
 	}
 	return b.Say(r.name, args...)
 }
 
 func (m *Message) addRemark(name string, args ...string) {
-	m.remarks = append(m.remarks, remark{name, args})
+	m.addTimedRemark(name, 0, args...)
+}
+
+func (m *Message) addTimedRemark(name string, at hotline.Time, args ...string) {
+	m.remarks = append(m.remarks, remark{name, args, at})
 }
 
 // ObservationCautions returns what the author must know about the message's observations before
@@ -72,7 +82,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 	}
 	isUnread := func(row reading.Row) bool { return row.Unread != nil && row.Unread[0].Cause != values.PortSide }
 	if rows := slices.DeleteFunc(p.With(values.NoTime), isUnread); len(rows) > 0 {
-		m.addRemark("rows-undated", "count", strconv.Itoa(len(rows)), "time", prose.Clock(rows[0].First))
+		m.addTimedRemark("rows-undated", rows[0].First, "count", strconv.Itoa(len(rows)))
 	}
 	if len(p.With(values.GuessedZone)) > 0 {
 		m.addRemark("rows-unzoned")
@@ -121,7 +131,7 @@ func (m *Message) addFutureRowsRemark(t hotline.Traffic, now hotline.Time) {
 		}
 	}
 	if count > 0 {
-		m.addRemark("rows-future", "count", strconv.Itoa(count), "time", prose.Clock(latest))
+		m.addTimedRemark("rows-future", latest, "count", strconv.Itoa(count))
 	}
 }
 
@@ -224,7 +234,7 @@ func (m *Message) allRemarks() []remark {
 	list := slices.Clone(m.remarks)
 	add := func(name string, args ...string) {
 		if !slices.ContainsFunc(list, func(r remark) bool { return r.name == name && slices.Equal(r.args, args) }) {
-			list = append(list, remark{name, args})
+			list = append(list, remark{name: name, args: args})
 		}
 	}
 	if label := m.typedMarks.Label; label != 0 && label < cmp.Or(m.TLP, hotline.TLPAmber) {

@@ -26,6 +26,9 @@ func TestWithdrawnWarningSaysWhatStillLeaves(t *testing.T) {
 	b := newBed(t, "O1")
 	review, page := b.signWarningWithoutTargets("/warn/hotline", "observation", "198.51.100.1 -> 203.0.113.60")
 	review.Has("no time for 1 of the rows", `</ol><details id="follows-rest">`)
+	if said := wordsOf(review.Text, `no time for 1 of the rows[^<]*`); !strings.Contains(said, b.Time().Std().Format(" 15:04 UTC")) {
+		t.Errorf("the caution has no short time: %s", said)
+	}
 	b.Browser.Get(review.Path).Has("already signed", page.Path).Lacks("Nothing is signed")
 	b.Browser.Get(page.Path).Has("<h1><bdi>A worm spreads.", "<bdi>XB</bdi> · ", "203.0.113.60").
 		Lacks("No addresses").Lacks(`id="unwarned"`)

@@ -47,7 +47,8 @@ func (d mobileDesk) State() mobile.State {
 
 // request stands for a browser at the desk, so that the desk's own code can lay things out.
 func (d mobileDesk) request(ctx context.Context, b *codebook.Book) *web.Request {
-	return &web.Request{Request: new(http.Request).WithContext(ctx), Book: d.console.site.Book(b.Language()), Site: d.console.site}
+	return &web.Request{Request: new(http.Request).WithContext(ctx), Book: d.console.site.Book(b.Language()),
+		Site: d.console.site, Times: words.ShortTimes}
 }
 
 func (d mobileDesk) Board(book *codebook.Book) mobile.Board {
@@ -87,11 +88,7 @@ func (d mobileDesk) Review(ctx context.Context, b *codebook.Book, draft *history
 }
 
 func (d mobileDesk) Formatter(l codebook.Language) *words.Formatter {
-	return (&web.Request{Book: d.console.site.Book(l)}).Formatter()
-}
-
-func (d mobileDesk) ShortenTimes(b *codebook.Book, text string) string {
-	return d.request(context.Background(), b).ShortenTimes(text)
+	return d.request(context.Background(), d.console.site.Book(l)).Formatter()
 }
 
 func (d mobileDesk) Lockings() uint64 { return d.console.site.Lock.Lockings() }

@@ -85,17 +85,17 @@ func Refuse(code hotline.Code, hint, format string, args ...any) error {
 
 // Say is like Refuse, but its text is "failure." + textKey in the codebook, so it can be
 // translated. args alternate between placeholder names and values. A value that is a codebook.Key,
-// a list of keys or a kind is translated too.
+// a list of keys or a kind is translated too. A [hotline.Time] is laid out by the screen.
 func Say(code hotline.Code, hint, textKey string, args ...any) error {
 	f := &Failure{Code: string(code), Next: hint, name: textKey, args: args}
-	f.Text = f.localize(codebook.Open(codebook.English))
+	f.Text = f.inEnglish()
 	return f
 }
 
 // SayWrong is like Wrong, but takes its text from the codebook as Say does.
 func SayWrong(formField, textKey string, args ...any) error {
 	f := &Failure{Effect: Invalid, Field: formField, Code: CodeUsage, name: textKey, args: args}
-	f.Text = f.localize(codebook.Open(codebook.English))
+	f.Text = f.inEnglish()
 	return f
 }
 
@@ -166,7 +166,7 @@ func WithCause(err, refusal error) error {
 const maxQuoted = 200
 
 // localize renders the failure's codebook text in the language of b.
-func (f *Failure) localize(b *codebook.Book) string {
+func (f *Failure) localize(b *codebook.Book, clock func(hotline.Time) string) string {
 	texts := make([]string, len(f.args))
 	for i, arg := range f.args {
 		switch arg := arg.(type) {
@@ -180,6 +180,8 @@ func (f *Failure) localize(b *codebook.Book) string {
 			texts[i] = b.List(list)
 		case hotline.Kind:
 			texts[i] = b.Kind(arg)
+		case hotline.Time:
+			texts[i] = clock(arg)
 		default:
 			texts[i] = prose.Cut(fmt.Sprint(arg), maxQuoted)
 		}
@@ -187,13 +189,20 @@ func (f *Failure) localize(b *codebook.Book) string {
 	return b.Text(codebook.Key("failure."+f.name), texts...)
 }
 
+func (f *Failure) inEnglish() string { return f.localize(codebook.Open(codebook.English), prose.Clock) }
+
 // In returns the failure and its hint in the language of b, for the console. A failure without its
 // own translation gets the generic text of its code, and detail holds the English original. In
 // English, text is the original, unless only a technician needs it.
 func (f *Failure) In(b *codebook.Book) (text, next, detail string) {
+	return f.InWithClock(b, prose.Clock)
+}
+
+// InWithClock is In for a screen that has its own way of writing a time.
+func (f *Failure) InWithClock(b *codebook.Book, clock func(hotline.Time) string) (text, next, detail string) {
 	switch {
 	case f.name != "":
-		if text = f.localize(b); f.Despite == nil && f.Text != f.localize(codebook.Open(codebook.English)) {
+		if text = f.localize(b, clock); f.Despite == nil && f.Text != f.inEnglish() {
 			detail = f.Text
 		}
 	case f.Field != "" && f.Code == string(hotline.CodeMalformed):

@@ -70,7 +70,8 @@ func (l *Log) describePeriod(f *words.Formatter) string {
 		text = "write.flood-chosen"
 	}
 	from, to := l.period()
-	return f.Text(text, "first", f.Clock(from), "last", f.Clock(to))
+	exact := f.WithSeconds() // a flood may last less than a minute
+	return f.Text(text, "first", exact.Clock(from), "last", exact.Clock(to))
 }
 
 // Picture shows the events of a log over time.

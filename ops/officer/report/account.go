@@ -103,11 +103,8 @@ func (p *page) factsTo(f *casefile.File, fact func(*hotline.Facts) string) []tol
 
 // tell fills a sentence about a statement.
 func (p *page) tell(key codebook.Key, x *casefile.Statement, args ...string) string {
-	return p.Text(key, append(args, "from", p.PartyName(x.From), "time", unbroken.Replace(minute(x.Time)))...)
+	return p.Text(key, append(args, "from", p.PartyName(x.From), "time", words.Unbroken(minute(x.Time)))...)
 }
-
-// unbroken keeps a time on one line. In Arabic, the halves of a broken date read as another date.
-var unbroken = strings.NewReplacer("-", "\u2011", " ", "\u00a0")
 
 func (p *page) beginning(c *board.ReportCase, facts *hotline.Facts) string {
 	f := c.File

@@ -3,7 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -201,8 +201,7 @@ func (p *page) isInTable(id hotline.ID) bool {
 
 // shortTime leaves out the date of the day on which the report is made.
 func (p *page) shortTime(t hotline.Time) string {
-	day, _, _ := strings.Cut(minute(p.report.Made), " ")
-	return p.Isolate(unbroken.Replace(strings.TrimPrefix(minute(t), day+" ")))
+	return p.Isolate(words.Unbroken(words.MinuteIn(time.UTC, t, p.report.Made)))
 }
 
 // flood returns the flood that the report of a case is about, or nil.

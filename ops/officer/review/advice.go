@@ -27,7 +27,6 @@ import (
 type adviser struct {
 	*Part
 	signer *home.Profile
-	format *words.Formatter
 	*cautions
 }
 
@@ -72,7 +71,7 @@ func (x *adviser) advise() {
 	x.addFurtherOpen()
 	x.addWakesNobody()
 	x.addAnnounced()
-	x.list = append(x.list, OfOtherCases(x.Book, x.Around.OtherCases, x.label())...)
+	x.list = append(x.list, OfOtherCases(x.format, x.Around.OtherCases, x.label())...)
 	x.addReplacedFacts()
 }
 
@@ -360,7 +359,7 @@ func (x *adviser) addOvertaken() {
 		told = append(told, e.To...)
 	}
 	if len(sent) > 0 {
-		x.say(Overtaken, "write.overtaken", "id", sent[0].ID.Short(), "time", prose.Clock(sent[0].Time),
+		x.say(Overtaken, "write.overtaken", "id", sent[0].ID.Short(), "time", x.format.UTC(sent[0].Time),
 			"parties", x.List(hotline.Strings(history.SortedParties(told))))
 	} else if x.Around.Unanswered {
 		x.say(Overtaken, "write.overtaken-unknown")
@@ -429,7 +428,7 @@ func (x *adviser) addNoVote() {
 		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
 	} else if x.Around.Re != nil {
 		if q, ok := x.Around.Re.Body.(*hotline.Question); ok && q.Closes <= x.signer.Time() {
-			x.say(NoVote, "write.vote-closed", "time", prose.Clock(q.Closes))
+			x.say(NoVote, "write.vote-closed", "time", x.format.UTC(q.Closes))
 		}
 	}
 }
@@ -508,7 +507,7 @@ func (x Part) asksForLabel() bool {
 
 // addRemarks tells the author what became of their input. A draft has lost that.
 func (x *adviser) addRemarks() {
-	for name, args := range compose.EachRemark(x.Message) {
+	for name, args := range compose.EachRemark(x.Message, x.format.UTC) {
 		if next := endsHints[name]; next != "" {
 			x.list = append(x.list, Caution{Code: AttackerEnd, Text: x.Say(name, args...), Next: next})
 			x.doubtIf(len(x.Header.To)+len(x.Header.Notify) > 0) // our own log accuses nobody
@@ -540,7 +539,7 @@ func (x *Part) EarlierReport(s *home.Profile) error {
 			(len(h.To) == 0 || seq.Overlap(other.To, h.To)) && x.isSameEvent(s, other, body) && !x.includes(other)
 	}
 	found := func(hint string, id hotline.ID, t hotline.Time) error {
-		return fault.Say(fault.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", prose.Clock(t))
+		return fault.Say(fault.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", t)
 	}
 	for _, d := range x.Around.Drafts {
 		if same(&d.Statement.Header, d.Body) {

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/words"
 )
 
 // A doubt is a caution that stops an act, because the statement would disclose, accuse, unblock or
@@ -75,7 +76,7 @@ func Admit(c *Check, given Consent) error {
 	if c == nil || c.isDetection {
 		return nil
 	}
-	found := &cautions{Book: codebook.Open(codebook.English)}
+	found := newCautions(&words.Formatter{Book: codebook.Open(codebook.English)})
 	c.addTo(found)
 	return admit([]*Check{c}, found.list, given)
 }

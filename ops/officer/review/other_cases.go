@@ -7,8 +7,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/officer/words"
 )
 
 // maxOtherCases limits the cases that get a caution of their own.
@@ -17,24 +17,24 @@ const maxOtherCases = 3
 // OfOtherCases returns the cautions about other cases for a screen with a label, accidents first.
 // They quote nothing of a stricter statement: any party could otherwise keep a review from the
 // telephones of our releasers.
-func OfOtherCases(b *codebook.Book, found history.OtherCases, label hotline.TLP) (list []Caution) {
+func OfOtherCases(p *words.Formatter, found history.OtherCases, label hotline.TLP) (list []Caution) {
 	author := func(x history.OtherCase) hotline.Party { return x.From }
 	accidents := slices.DeleteFunc(slices.Clone(found.List), func(x history.OtherCase) bool { return !x.IsAccident })
 	shared := slices.DeleteFunc(slices.Clone(found.List), func(x history.OtherCase) bool { return x.IsAccident })
 	all := slices.Concat(seq.InTurns(accidents, author), seq.InTurns(shared, author))
 
 	for _, x := range all[:min(len(all), maxOtherCases)] {
-		text := b.Text(describeOtherCase(x, label), "party", string(x.From), "time", prose.Clock(x.Time),
+		text := p.Text(describeOtherCase(x, label), "party", string(x.From), "time", p.UTC(x.Time),
 			"id", x.ID.Short(), "tlp", x.TLP.String(), "list", quoteSome(x.Values))
 		list = append(list, Caution{Code: OtherCase, Text: text, Related: x.ID.String(), Next: "hotline show " + x.ID.Short()})
 	}
 	if rest := all[len(list):]; len(rest) > 0 {
 		authors := hotline.Strings(history.SortedParties(seq.Map(rest, author)))
 		list = append(list, Caution{Code: OtherCase,
-			Text: b.Text("write.other-case-further", "count", strconv.Itoa(len(rest)), "parties", b.List(authors))})
+			Text: p.Text("write.other-case-further", "count", strconv.Itoa(len(rest)), "parties", p.List(authors))})
 	}
 	if found.Unread {
-		list = append(list, Caution{Code: OtherCase, Text: b.Text("write.other-case-unread")})
+		list = append(list, Caution{Code: OtherCase, Text: p.Text("write.other-case-unread")})
 	}
 	return list
 }

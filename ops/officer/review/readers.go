@@ -4,7 +4,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/home"
-	"example.org/hotline/ops/officer/prose"
 )
 
 // readers returns the sentences that say who may be able to read the content, and when.
@@ -63,5 +62,5 @@ func (x *adviser) whenAssessmentLeaves() string {
 	if due <= s.Time() {
 		return x.Text("write.readers-automatic-now", "parties", parties)
 	}
-	return x.Text("write.readers-automatic", "parties", parties, "time", prose.Clock(due))
+	return x.Text("write.readers-automatic", "parties", parties, "time", x.format.UTC(due))
 }

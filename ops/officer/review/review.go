@@ -142,9 +142,9 @@ type Part struct {
 // Of reviews the parts of one act, for the officer s.
 func Of(p *words.Formatter, s *home.Profile, parts ...Part) *Review {
 	r := &Review{Instrument: s.Settings.Name, parts: parts}
-	all := &cautions{Book: p.Book}
+	all := newCautions(p)
 	for i := range parts {
-		x := &adviser{&parts[i], s, p, all}
+		x := &adviser{&parts[i], s, all}
 		r.Readers, r.Consent = append(r.Readers, x.readers()...), append(r.Consent, x.Check.Addresses()...)
 		all.drawOn(x.label())
 		x.Check.addTo(all)
@@ -254,9 +254,12 @@ func Again(r *Review, s *home.Profile, fetch func(*hotline.Header) history.Circu
 // cautions collects cautions in one language.
 type cautions struct {
 	*codebook.Book
+	format    *words.Formatter
 	list      []Caution
 	strictest hotline.TLP
 }
+
+func newCautions(p *words.Formatter) *cautions { return &cautions{Book: p.Book, format: p} }
 
 // drawOn notes the label of something that a caution may quote.
 func (c *cautions) drawOn(label hotline.TLP) { c.strictest = hotline.StrictestTLP(c.strictest, label) }
@@ -275,7 +278,7 @@ func (c *cautions) addFailure(code Code, err error) { c.list = append(c.list, c.
 
 func (c *cautions) ofFailure(code Code, err error) Caution {
 	f := fault.Explain(err)
-	text, _, _ := f.In(c.Book)
+	text, _, _ := f.InWithClock(c.Book, c.format.UTC)
 	return Caution{Code: code, Text: text, Next: f.Next}
 }
 

@@ -56,6 +56,9 @@ type Row struct {
 	Neutral bool
 	// Summary is set for the sample of a flood. A screen may show it, and fold Value away.
 	Summary string `json:"-"`
+	// At is set if Value is only this time, followed by Local. A screen may lay it out anew.
+	At    hotline.Time `json:"-"`
+	Local string       `json:"-"`
 }
 
 // AddStatement adds the header and the body of a statement: coded facts in the reader's
@@ -399,6 +402,8 @@ func hasAcknowledgement(it *desk.InboxItem) bool {
 func (p *Fields) addTime(label string, t hotline.Time) {
 	if t != 0 {
 		p.addUntranslatedValue(label, p.Clock(t))
+		row := &p.Rows[len(p.Rows)-1]
+		row.At, row.Local = t, p.localSuffix(t)
 	}
 }
 

@@ -28,27 +28,14 @@ type Formatter struct {
 	Plain   bool           // leave out the protocol's own terms and numbers
 	NoAck   bool           // the reader may not acknowledge, so no command for that is shown
 	Heading hotline.TLP    // the label under which the phrases stand, if the screen has one
+	Times   TimeStyle      // how the screen writes a time inside a phrase
+	Now     hotline.Time   // tells [ShortTimes] which day is today
 }
 
 // PreSigningCautions returns the warnings about a hit and a body that an officer must see before
 // signing. Some may be empty.
 func (p *Formatter) PreSigningCautions(h *hotline.Hit, body hotline.Body) []string {
 	return append(p.hitSharingRestrictions(h), p.untypedIndicatorsWarning(body))
-}
-
-// Clock returns a time in UTC, followed by the local time, and by the local date if that differs.
-func (p *Formatter) Clock(t hotline.Time) (timestamp string) {
-	if p.Zone == nil || t == 0 {
-		return prose.Clock(t)
-	}
-	local := t.Std().In(p.Zone)
-	if _, offset := local.Zone(); offset == 0 {
-		return prose.Clock(t)
-	}
-	if local.Day() != local.UTC().Day() {
-		return prose.Clock(t) + local.Format(" (2006-01-02 15:04 MST)")
-	}
-	return prose.Clock(t) + local.Format(" (15:04 MST)")
 }
 
 // Parties joins the given parties into one text.

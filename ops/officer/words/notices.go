@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/history"
-	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -44,8 +43,8 @@ func NoticeRemarks(f *Formatter, a *history.Announced, label hotline.TLP) (list 
 
 func describeNotice(f *Formatter, n history.Notice, label hotline.TLP, isSample bool) string {
 	b, own := n.Body.(*hotline.AdvanceNotice), cmp.Or(n.Label(), hotline.TLPAmber)
-	slots := []string{"party", string(n.From), "time", prose.Clock(n.Time), "tlp", own.String(),
-		"activity", f.Fact("activity", int(b.Activity)), "from", prose.Clock(b.From), "until", prose.Clock(b.Until),
+	slots := []string{"party", string(n.From), "time", f.UTC(n.Time), "tlp", own.String(),
+		"activity", f.Fact("activity", int(b.Activity)), "from", f.UTC(b.From), "until", f.UTC(b.Until),
 		"count", strconv.Itoa(n.Matching), "total", strconv.Itoa(n.Sources)}
 	keys := []codebook.Key{"write.notice-matches"}
 	if own < label {

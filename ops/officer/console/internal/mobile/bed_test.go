@@ -243,8 +243,6 @@ func (d *fakeDesk) ReviewFlood(*codebook.Book, *flood.Table) *DraftReview {
 
 func (*fakeDesk) Addresses(*codebook.Book, []indicators.Listing) []AddressList { return nil }
 
-func (*fakeDesk) ShortenTimes(_ *codebook.Book, text string) string { return text }
-
 // fakeNode shows statements and drafts, and takes whatever is signed.
 type fakeNode struct {
 	log         map[string]*desk.ShowView

@@ -32,10 +32,9 @@ type Desk interface {
 	ReviewFlood(*codebook.Book, *flood.Table) *DraftReview
 	// Addresses returns the lists that the page of a case has for some listings.
 	Addresses(*codebook.Book, []indicators.Listing) []AddressList
-	// Formatter returns the desk's formatter for a language, with its names of states.
+	// Formatter returns the desk's formatter for a language, with its names of states. It writes
+	// short times.
 	Formatter(codebook.Language) *words.Formatter
-	// ShortenTimes writes the times in a text of ours as the desk does.
-	ShortenTimes(*codebook.Book, string) string
 	// Escape makes finished HTML safe against text that would hide or reorder its surroundings.
 	Escape(html string, l codebook.Language) string
 	// Lockings returns how often the desk has been locked, by the officer or by itself.

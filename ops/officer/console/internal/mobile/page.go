@@ -93,7 +93,7 @@ func (s *Site) show(ctx context.Context, c *call, v *visit) (*reply, error) {
 		Missing: x.missing, Addresses: s.layOutAddresses(f, x.addresses), Numbers: s.numbersFor(f, state, x),
 		OnCall: onCall(f, state)}
 	if x.notice != nil {
-		p.Notice = s.desk.ShortenTimes(f.Book, x.notice(f))
+		p.Notice = x.notice(f)
 	}
 	if x.failure != nil {
 		p.Failure = describeFailure(f, x.failure)

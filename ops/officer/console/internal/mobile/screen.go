@@ -67,7 +67,7 @@ func say(k codebook.Key) sentence { return func(f *words.Formatter) string { ret
 // explain returns the cause of a failure, without its hint.
 func explain(err error) sentence {
 	return func(f *words.Formatter) string {
-		text, _, _ := fault.Explain(err).In(f.Book)
+		text, _, _ := fault.Explain(err).InWithClock(f.Book, f.UTC)
 		return text
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
+	"example.org/hotline/ops/officer/words"
 )
 
 // unwarnedParties words [board.Case.Unwarned].
@@ -18,10 +19,7 @@ type unwarnedParties struct {
 
 // newUnwarnedParties returns nil if every party is warned.
 func newUnwarnedParties(r *web.Request, i *session.Session, c *board.Case) *unwarnedParties {
-	u := &unwarnedParties{Follows: officer.UnwarnedNotices(r.Context(), i.Reader(), r.Formatter(), c)}
-	for n := range u.Follows {
-		u.Follows[n].Text = r.ShortenTimes(u.Follows[n].Text)
-	}
+	u := &unwarnedParties{Follows: officer.UnwarnedNotices(r.Context(), i.Reader(), r.FormatterWith(words.ShortTimes), c)}
 	if u.Follows == nil {
 		return nil
 	}

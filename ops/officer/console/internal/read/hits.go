@@ -194,9 +194,6 @@ func actionsForHit(r *web.Request, i *session.Session, h *hotline.Hit, inquiryDr
 // dismissHits first lists the selected hits, because dismissing cannot be undone. It dismisses them
 // when the officer confirms that list.
 func dismissHits(r *web.Request) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	i, f, err := sessionAndHitFilter(r)
 	if err != nil {
 		return nil, err

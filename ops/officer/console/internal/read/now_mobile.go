@@ -79,14 +79,13 @@ func MobileCard(r *web.Request, i *session.Session, of *board.Task) mobile.Card 
 	if call := new(i.CurrentStatus()).DirectorCall(of); call != nil {
 		c.Advice = strings.Join(r.Formatter().CallLines(call), " ")
 	}
-	c.Advice = r.ShortenTimes(c.Advice)
 	for _, o := range t.Outcomes {
 		c.Lines = append(c.Lines, strings.TrimSpace(o.Text+" "+codebook.Sentence(o.Result)))
 	}
 	c.Lines = append(c.Lines, t.Corrects...)
 	for _, line := range t.Lines {
 		if !line.IsDeadline { // the card shows that
-			c.Business = append(c.Business, words.BusinessLine{Text: r.ShortenTimes(line.Text), Words: line.Words})
+			c.Business = append(c.Business, words.BusinessLine{Text: line.Text, Words: line.Words})
 		}
 	}
 	return c

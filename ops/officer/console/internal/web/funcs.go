@@ -58,7 +58,7 @@ func (s *Site) templateFuncs(b *codebook.Book) template.FuncMap {
 		"translation": func(w Words) string { return prose.Translate(b, w.Text) },
 		"direction":   func(text string) string { return prose.Direction(text, "") },
 		"explain":     func(f *fault.Failure) translatedError { return translateError(b, f) },
-		"pieces":      splitTextAtTimestamps,
+		"exactTime":   newExactTime,
 		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },
 		"hasIPv6":     hasIPv6,
 		"day":         func(t time.Time) string { return formatDay(b, t) },

@@ -64,6 +64,6 @@ func (r *Request) NewHitRow(h *hotline.Hit) *HitRow {
 	if h.Nature > hotline.HitAttack {
 		x.Notes = append(x.Notes, r.Word(codebook.HitNatures, h.Nature.String()))
 	}
-	x.Notes = r.CapitalizeAndShortenTimes(append(x.Notes, r.Formatter().PreSigningCautions(h, nil)...))
+	x.Notes = Sentences(append(x.Notes, r.Formatter().PreSigningCautions(h, nil)...))
 	return x
 }

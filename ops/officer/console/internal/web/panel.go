@@ -34,6 +34,16 @@ func Shorten(text string, columns int) string {
 	return text
 }
 
+// Sentences capitalises phrases of the codebook, and drops the empty ones.
+func Sentences(phrases []string) (list []string) {
+	for _, phrase := range phrases {
+		if phrase != "" {
+			list = append(list, codebook.Sentence(phrase))
+		}
+	}
+	return list
+}
+
 // Wording is what the author of a statement says in sentences.
 type Wording struct {
 	Title    string
@@ -73,7 +83,7 @@ type StatementPanel struct {
 
 // NewLocalTimeFields returns an empty list of rows whose times show this machine's local time too.
 func NewLocalTimeFields(b *codebook.Book) *words.Fields {
-	return (&words.Formatter{Book: b, Zone: time.Local}).Fields()
+	return (&words.Formatter{Book: b, Zone: time.Local, Times: words.ExactTimes}).Fields()
 }
 
 // NewStatementPanel lays out a statement and its fields.

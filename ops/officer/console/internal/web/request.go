@@ -58,8 +58,9 @@ type Request struct {
 	*http.Request
 	*codebook.Book
 	Site      *Site
-	Forgotten uint64    // how often a state had been replaced when the request began
-	Act       *desk.Act // keeps the group's answers until the response is written
+	Forgotten uint64          // how often a state had been replaced when the request began
+	Act       *desk.Act       // keeps the group's answers until the response is written
+	Times     words.TimeStyle // of [Request.Formatter]
 
 	// lost lists the groups whose cached status said that they give no answer. It is read once,
 	// so that a view and the banner above it cannot contradict each other.
@@ -80,7 +81,16 @@ func (g unreachableGroup) NeedsToken() bool {
 }
 
 // Formatter returns a formatter for the reader's language.
-func (r *Request) Formatter() *words.Formatter { return &words.Formatter{Book: r.Book, Compact: true} }
+func (r *Request) Formatter() *words.Formatter { return r.FormatterWith(r.Times) }
+
+// FormatterWith is Formatter for a part of a page that has its own way of writing a time.
+func (r *Request) FormatterWith(times words.TimeStyle) *words.Formatter {
+	p := &words.Formatter{Book: r.Book, Compact: true, Times: times}
+	if times == words.ShortTimes {
+		p.Now = r.Now()
+	}
+	return p
+}
 
 // KindName names a kind of statement in the officer's words.
 func (r *Request) KindName(k hotline.Kind) string { return r.Formatter().KindName(k) }

@@ -55,8 +55,8 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 		case row.Label == "title" && text == x.Title, row.Label == "advice" && x.Advice != nil:
 		case repeatsWords(row, x.Words):
 		default:
-			if row.Quote == "" {
-				row.Value = r.ShortenTimes(row.Value)
+			if row.At != 0 {
+				row.Value, row.At = b.Isolate(r.FormatterWith(words.ShortTimes).UTC(row.At)+row.Local), 0
 			}
 			x.Rows = append(x.Rows, row)
 		}

@@ -67,12 +67,12 @@ type reviewPage struct {
 }
 
 func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame signingPage) *reviewPage {
-	page := &reviewPage{ReviewText: i.DescribeBulkAck(*r.Formatter(), s.review), signingPage: frame}
+	page := &reviewPage{ReviewText: i.DescribeBulkAck(*r.FormatterWith(words.ExactTimes), s.review), signingPage: frame}
 	for _, content := range page.Contents {
 		page.Cards = append(page.Cards, r.NewContentCard(content, i.Party()))
 	}
 	// Without a note there is no doubt, and advice must never keep an officer from acknowledging.
-	if review, err := s.review.Review(r.Context(), r.Formatter()); err == nil {
+	if review, err := s.review.Review(r.Context(), r.reviewFormatter()); err == nil {
 		page.Cautions = r.showReview(s, review)
 	}
 	if s.inCase != nil {

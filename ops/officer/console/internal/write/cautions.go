@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/review"
+	"example.org/hotline/ops/officer/words"
 )
 
 // cautions is the data of the templates "cautions" and "grave". The console adds none of its own.
@@ -13,6 +14,9 @@ type cautions struct {
 	List       []review.Caution // shown above the statement
 	Grave      []review.Caution // shown at the button
 }
+
+// reviewFormatter returns the formatter for what an officer reads before signing.
+func (r *request) reviewFormatter() *words.Formatter { return r.FormatterWith(words.ShortTimes) }
 
 // showReview is newCautions for the review of a part. Signing that part then passes its doubts.
 func (r *request) showReview(of part, review *review.Review) cautions {
@@ -24,7 +28,7 @@ func (r *request) showReview(of part, review *review.Review) cautions {
 func (r *request) newCautions(review *review.Review) (c cautions) {
 	c.Instrument = review.Instrument
 	for _, x := range review.Cautions {
-		if x.Text = codebook.Sentence(r.ShortenTimes(x.Text)); x.Grave() {
+		if x.Text = codebook.Sentence(x.Text); x.Grave() {
 			c.Grave = append(c.Grave, x)
 		} else {
 			c.List = append(c.List, x)

@@ -155,14 +155,15 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *guide.Attack) {
 // addNotices tells who has announced the traffic. The page has no label, so each names its own.
 func (d *doorPage) addNotices(r *request, i *session.Session, a *guide.Attack) {
 	d.Notices.Instrument = i.Name
-	for _, remark := range words.NoticeRemarks(r.Formatter(), &a.Announced, hotline.TLPRed) {
-		c := review.Caution{Code: "announced", Text: r.ShortenTimes(remark.Text)}
+	for _, remark := range words.NoticeRemarks(r.reviewFormatter(), &a.Announced, hotline.TLPRed) {
+		c := review.Caution{Code: "announced", Text: remark.Text}
 		if !remark.Notice.IsZero() {
 			c.Notice = remark.Notice.String()
 		}
 		d.Notices.List = append(d.Notices.List, c)
 	}
-	d.Notices.add(r.newCautions(&review.Review{Instrument: i.Name, Cautions: review.OfOtherCases(r.Book, a.OtherCases, hotline.TLPRed)}))
+	others := review.OfOtherCases(r.reviewFormatter(), a.OtherCases, hotline.TLPRed)
+	d.Notices.add(r.newCautions(&review.Review{Instrument: i.Name, Cautions: others}))
 }
 
 // addSameAttacks names the open and the recently ended attacks that blame one of the ends, so that

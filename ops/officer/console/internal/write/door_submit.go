@@ -12,9 +12,6 @@ import (
 
 // submitDoor saves what the officer has pasted, and begins the act that they have chosen.
 func submitDoor(r *request) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	i, u, err := r.formOfDesk(session.DoorForm)
 	if err != nil {
 		return nil, err

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
+	"example.org/hotline/ops/officer/words"
 )
 
 var floodTemplate = web.NewTemplate[*floodPage]("flood")
@@ -93,8 +94,9 @@ func floodView(r *request, i *session.Session) (*web.Response, error) {
 
 // renderFlood shows the choices for a log, whose lock the caller holds. failure may be nil.
 func (r *request) renderFlood(i *session.Session, x *floodLog, failure *fault.Failure) (*web.Response, error) {
-	d := &floodPage{Instrument: i.Name, Path: floodPath(i), Description: x.counts.Describe(r.Formatter()),
-		HasAnswers: x.reading.Answers != nil, Spread: x.spread, Picture: newFloodPicture(x.counts.Picture(r.Formatter(), mostBars)),
+	exact := r.FormatterWith(words.ExactTimes)
+	d := &floodPage{Instrument: i.Name, Path: floodPath(i), Description: x.counts.Describe(exact),
+		HasAnswers: x.reading.Answers != nil, Spread: x.spread, Picture: newFloodPicture(x.counts.Picture(exact, mostBars)),
 		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
 	for n, q := range x.counts.Questions(r.Formatter()) {
 		d.Questions = append(d.Questions, floodQuestion{q, questionName(n), q.Typed != nil})
@@ -220,9 +222,6 @@ func (d *floodPage) showFailure(failure *fault.Failure) {
 
 // submitFlood takes the choices, and goes on to the review if the officer asks for it.
 func submitFlood(r *request, i *session.Session) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	x := r.signing.floods.find(i)
 	if x == nil && r.PostForm.Get("do") != "clear" && r.PostedWords() != nil { // the log is gone
 		return nil, fault.Say(hotline.CodeStale, "", "sheet-gone")
@@ -269,7 +268,7 @@ type plannedFlood struct {
 
 // planFlood plans an act for the choice of p, and leads to its review.
 func (r *request) planFlood(i *session.Session, p *plannedFlood) (*web.Response, error) {
-	plan, err := flood.Prepare(r.Context(), i.Session, r.Formatter(), p.counts, p.choice)
+	plan, err := flood.Prepare(r.Context(), i.Session, r.reviewFormatter(), p.counts, p.choice)
 	if err != nil {
 		return nil, err
 	}
@@ -279,7 +278,7 @@ func (r *request) planFlood(i *session.Session, p *plannedFlood) (*web.Response,
 
 // unsentFloodView leads to the review of what an earlier act has left unsent.
 func unsentFloodView(r *request, i *session.Session) (*web.Response, error) {
-	plan, err := flood.Resume(r.Context(), i.Session, r.Formatter(), r.PathValue("name"))
+	plan, err := flood.Resume(r.Context(), i.Session, r.reviewFormatter(), r.PathValue("name"))
 	if err != nil {
 		return nil, err
 	}

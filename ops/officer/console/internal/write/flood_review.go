@@ -48,13 +48,8 @@ type floodReviewPage struct {
 func (p *plannedFlood) show(r *request, s *confirmation, frame signingPage) *web.Response {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	d := &floodReviewPage{signingPage: frame, Label: p.Review.Label, States: newGrid(p.Grid(r.Formatter())),
+	d := &floodReviewPage{signingPage: frame, Label: p.Review.Label, States: newGrid(p.Grid(r.reviewFormatter())),
 		Caption: p.Caption(r.Book), Done: s.outcome.Load() != nil}
-	for _, row := range d.States.Rows {
-		for n, cell := range row.Cells {
-			row.Cells[n].Label = r.ShortenTimes(cell.Label)
-		}
-	}
 	if d.Done {
 		d.addResults(r, s, p)
 	} else {
@@ -65,7 +60,7 @@ func (p *plannedFlood) show(r *request, s *confirmation, frame signingPage) *web
 
 func (d *floodReviewPage) addReview(r *request, s *confirmation, p *plannedFlood) {
 	d.Cautions = r.newCautions(p.Review)
-	d.Notes, d.Readers = p.Notes, r.CapitalizeAndShortenTimes(p.Review.Readers)
+	d.Notes, d.Readers = p.Notes, web.Sentences(p.Review.Readers)
 	d.States.Name, d.States.Many, d.States.Form = schema.To, true, "signing"
 	for n, l := range p.Lines {
 		row := &d.States.Rows[n]

@@ -35,7 +35,7 @@ func (a *release) show(r *request, c *confirmation, frame signingPage) *web.Resp
 
 // layOut reviews the drafts as things are now.
 func (a *release) layOut(r *request, i *session.Session, frame signingPage) (*confirmationPage, error) {
-	review, err := a.act.Review(r.Context(), r.Formatter())
+	review, err := a.act.Review(r.Context(), r.reviewFormatter())
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (r *request) releaseSummary(i *session.Session, d *history.Draft) string {
 // MobileReview returns what the desk's page for a release shows, for a telephone.
 func MobileReview(in *web.Request, i *session.Session, d *history.Draft) *mobile.DraftReview {
 	r, a := &request{Request: in}, i.PrepareRelease(d)
-	review, _ := a.Review(r.Context(), r.Formatter()) // that of a release never fails
+	review, _ := a.Review(r.Context(), r.reviewFormatter()) // that of a release never fails
 	page := r.layOutDraft(i, d, review, signingPage{})
 	return &mobile.DraftReview{Readings: []mobile.Reading{page.Letter.ForTelephone()}, Act: a, Review: review,
 		Says: page.Says, Readers: page.Readers, List: page.Cautions.List, Grave: page.Cautions.Grave}
@@ -112,7 +112,7 @@ func MobileReview(in *web.Request, i *session.Session, d *history.Draft) *mobile
 func MobileFloodReview(in *web.Request, i *session.Session, t *flood.Table) *mobile.DraftReview {
 	r := &request{Request: in}
 	cautions := r.newCautions(t.Review)
-	review := &mobile.DraftReview{Review: t.Review, Readers: r.CapitalizeAndShortenTimes(t.Review.Readers),
+	review := &mobile.DraftReview{Review: t.Review, Readers: web.Sentences(t.Review.Readers),
 		List: cautions.List, Grave: cautions.Grave}
 	for _, letter := range r.floodWordings(i, t) {
 		review.Readings = append(review.Readings, letter.ForTelephone())

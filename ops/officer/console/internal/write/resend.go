@@ -51,7 +51,7 @@ func dismissLost(r *request, i *session.Session) (*web.Response, error) {
 func (a *resend) last() *officer.Part { return a.act.Parts[len(a.act.Parts)-1] }
 
 func (a *resend) show(r *request, c *confirmation, frame signingPage) *web.Response {
-	review, err := a.act.Review(r.Context(), r.Formatter())
+	review, err := a.act.Review(r.Context(), r.reviewFormatter())
 	if err != nil {
 		return web.ErrorView(r.Request, err, "")
 	}

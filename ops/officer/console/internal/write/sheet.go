@@ -77,7 +77,7 @@ func (r *request) newConfirmationPage(i *session.Session, h *hotline.Header, bod
 	d := &confirmationPage{
 		signingPage: frame, Letter: l, Answers: r.RepliedToExcerpt(i, h),
 		InCase:  r.LinkToCase(i, h, i.ReadCaseTitleSource(r.Context(), h)),
-		Readers: r.CapitalizeAndShortenTimes(review.Readers),
+		Readers: web.Sentences(review.Readers),
 	}
 	d.Button.Status = h.Status
 	if slices.Contains(h.Answered(), hotline.RequestStop) {

@@ -55,7 +55,7 @@ func (r *request) prepareForm(i *session.Session, k hotline.Kind, about string, 
 
 // review reviews the statement as things are now.
 func (s *newStatement) review(r *request) (*review.Review, error) {
-	return s.act.Review(r.Context(), r.Formatter())
+	return s.act.Review(r.Context(), r.reviewFormatter())
 }
 
 func (s *newStatement) layOut(r *request, i *session.Session, frame signingPage) (*confirmationPage, error) {

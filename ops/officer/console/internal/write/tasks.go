@@ -82,7 +82,7 @@ func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
 	d, err := i.Reader().Draft(r.Context(), id)
 	// After an interrupted release, the draft with this id may have left before the others.
 	if err != nil || d.Statement.Header.Kind == hotline.KindInquiry || d.Statement.Header.Kind == hotline.KindEvidence {
-		release, err := flood.FindRelease(r.Context(), i.Session, r.Formatter(), id)
+		release, err := flood.FindRelease(r.Context(), i.Session, r.reviewFormatter(), id)
 		if err != nil {
 			return nil, err
 		}

@@ -15,9 +15,6 @@ import (
 // handleTogether prepares one review for the states that the officer has ticked on the card of a
 // flood. Each posted "state" is a party, a slash, and the id of a statement in its case.
 func handleTogether(r *request, i *session.Session) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	var states []form.Answers
 	for _, state := range slices.Compact(slices.Sorted(slices.Values(r.PostForm["state"]))) {
 		to, id, _ := strings.Cut(state, "/")

@@ -347,7 +347,7 @@ func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Wa
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	review, err := w.Review(r.Context(), r.Formatter())
+	review, err := w.Review(r.Context(), r.reviewFormatter())
 	if err != nil {
 		return err
 	}

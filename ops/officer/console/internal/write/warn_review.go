@@ -30,7 +30,7 @@ func newPlannedWarning(w *officer.Warning, form *session.UnsentForm) *plannedWar
 }
 
 func (w *plannedWarning) show(r *request, c *confirmation, frame signingPage) *web.Response {
-	review, err := w.Review(r.Context(), r.Formatter())
+	review, err := w.Review(r.Context(), r.reviewFormatter())
 	if err != nil {
 		return web.ErrorView(r.Request, err, w.form.Load().TypedText())
 	}
@@ -83,13 +83,13 @@ type signingEffects struct {
 }
 
 func (r *request) describeSigningEffects(w *officer.Warning) *signingEffects {
-	p, c := r.Formatter(), new(signingEffects)
+	p, c := r.reviewFormatter(), new(signingEffects)
 	unattended, outcome := w.DescribeAutomaticDelivery(p), w.DescribeWhoIsWarned(p)
 	for _, text := range w.EffectsOfSigning(p) {
 		if outcome == nil || slices.Contains(outcome, text) {
-			c.Outcome = append(c.Outcome, signingEffect{r.ShortenTimes(text), text == unattended})
+			c.Outcome = append(c.Outcome, signingEffect{text, text == unattended})
 		} else {
-			c.Rest = append(c.Rest, r.ShortenTimes(text))
+			c.Rest = append(c.Rest, text)
 		}
 	}
 	return c
@@ -104,7 +104,7 @@ type addressedAlert struct {
 // newWarningReview lays out every statement of a warning, and all that follows from signing them.
 func (r *request) newWarningReview(i *session.Session, w *plannedWarning, review *review.Review,
 	frame signingPage) *warningReviewPage {
-	p := r.Formatter()
+	p := r.FormatterWith(words.ExactTimes)
 	d := &warningReviewPage{signingPage: frame, Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
 		Cautions: r.showReview(w, review), LabelOfCase: w.LabelOfCase}

@@ -24,9 +24,6 @@ func warningFields() []form.Field {
 // submitWarning saves the answers of a warning, and goes on to its review if the officer asks for
 // it.
 func submitWarning(r *request) (*web.Response, error) {
-	if err := r.ReadForm(); err != nil {
-		return nil, err
-	}
 	i, u, err := r.formOfDesk(session.WarningForm)
 	if err != nil {
 		return nil, err
