@@ -217,7 +217,7 @@ func askFortyStates(f *floodTrial) {
 		}
 	}
 	status := f.run(f.newDesk, f.victim.Officer("O1"), "status")
-	_, attacks, _ := strings.Cut(status, "Attacks that go on")
+	_, attacks, _ := strings.Cut(status, "Incidents that go on")
 	if !strings.Contains(attacks, "from XB against XA") {
 		f.Errorf("the desk no longer lists the older attack:\n%s", status)
 	}

@@ -68,7 +68,7 @@ func TestReportTellsEachPairOfStates(t *testing.T) {
 	d.tell(request, hotline.TrafficEnded)
 	page, _ := d.bothReports(request)
 	_, account, _ := strings.Cut(page, "What happened")
-	account, _, _ = strings.Cut(account, "Attacks")
+	account, _, _ = strings.Cut(account, "Incidents")
 	d.wantMatch(account, `From XC against XA.*traffic from XB has ended`)
 	d.wantMatch(page, `said last.*XA to XB`)
 	if strings.Contains(account, "the traffic has ended") {

@@ -51,6 +51,11 @@ func (o Overview) RunningBusiness(now hotline.Time) []Task {
 	return slices.DeleteFunc(slices.Clone(o.Business), func(t Task) bool { return t.Case == nil || !t.Business.IsRunning(now) })
 }
 
+// KeepsOpen reports whether a vote or a notice keeps a case open, whatever its stage is.
+func (o Overview) KeepsOpen(id hotline.CaseID, now hotline.Time) bool {
+	return slices.ContainsFunc(o.RunningBusiness(now), func(t Task) bool { return *t.Case == id })
+}
+
 // Agenda is what is open at an officer's desk.
 type Agenda struct {
 	Alarms []Task       // what rings until somebody acts, the most urgent first

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 )
 
@@ -110,17 +111,32 @@ func MarkTask(t *Task, f *casefile.File) {
 	}
 }
 
-// MarkOvertaken sets Overtaken in some alarms. They are listed by urgency, so an officer would
-// otherwise take the last one for the newest.
-func MarkOvertaken(alarms []Task) {
-	tellsOfTraffic := func(t *Task) bool {
-		return t.Class == hotline.DutyAcknowledge && t.Case != nil && t.Count <= 1 && t.Header != nil &&
-			cmp.Or(t.Header.Confirms, casefile.PhraseIn(t.Header.Kind, t.Body)) != 0
+// WordOf returns what the statement that a task must acknowledge says of the traffic, or 0.
+func WordOf(t *Task) hotline.Confirmation {
+	if t.Class != hotline.DutyAcknowledge || t.Case == nil || t.Count > 1 || t.Header == nil {
+		return 0
 	}
+	return cmp.Or(t.Header.Confirms, casefile.PhraseIn(t.Header.Kind, t.Body))
+}
+
+// MarkOvertaken sets Overtaken in some alarms, or an officer would take an old word for the newest.
+// recent holds what was said lately in their cases, acknowledged or not. It may be incomplete.
+func MarkOvertaken(alarms []Task, recent history.Files) {
 	for n := range alarms {
 		t := &alarms[n]
-		t.Overtaken = tellsOfTraffic(t) && slices.ContainsFunc(alarms, func(x Task) bool {
-			return tellsOfTraffic(&x) && *x.Case == *t.Case && x.Peer == t.Peer && x.Header.Issued > t.Header.Issued
-		})
+		says := WordOf(t)
+		if says == 0 {
+			continue
+		}
+
+		isNewerAlarm := func(x Task) bool {
+			return WordOf(&x) != 0 && *x.Case == *t.Case && x.Peer == t.Peer && x.Header.Issued > t.Header.Issued
+		}
+		f := cmp.Or(recent[*t.Case], new(casefile.File))
+		isNewerWord := func(x *casefile.Statement) bool {
+			asksAgain := says == hotline.TrafficEnded && slices.Contains(x.Requests, hotline.RequestStop)
+			return (x.Says() != 0 || asksAgain) && x.From == t.Peer && x.Issued > t.Header.Issued && !f.Retracted(x)
+		}
+		t.Overtaken = slices.ContainsFunc(alarms, isNewerAlarm) || slices.ContainsFunc(f.Statements, isNewerWord)
 	}
 }

@@ -99,7 +99,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *boar
 		}
 	}
 	s.foldCorrections(ctx, a, waiting, last)
-	board.MarkOvertaken(a.Alarms)
+	board.MarkOvertaken(a.Alarms, s.wordsSince(ctx, a.Alarms))
 	for _, list := range [][]board.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
 			board.DescribeTask(&list[i], status.Clock)

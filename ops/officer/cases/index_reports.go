@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
 )
@@ -18,8 +19,6 @@ import (
 // maxQueuedReports limits the reports that one call of [Index.Read] opens. Such a call usually
 // indexes a page of new statements and a page of old ones.
 const maxQueuedReports = 2 * hotline.MaxDeskInbox
-
-var stateEnded = uint8(slices.Index(hotline.FactCodes["state"], "ended") + 1)
 
 // queueReport ignores other kinds of statement. The caller holds c.mu.
 func (c *Index) queueReport(it *desk.InboxItem) {
@@ -60,11 +59,11 @@ func (c *Index) openReports(ctx context.Context, conn *query.Connection, now hot
 func unexpectedMark(body hotline.Body) hotline.Body {
 	switch b := body.(type) {
 	case *hotline.ThirdPartyReport:
-		if b.Facts.State == stateEnded {
-			return &hotline.ThirdPartyReport{Facts: hotline.Facts{State: stateEnded}}
+		if b.Facts.State == board.EndMark {
+			return &hotline.ThirdPartyReport{Facts: hotline.Facts{State: board.EndMark}}
 		}
 	case *hotline.Final:
-		if b.Facts.State != stateEnded {
+		if b.Facts.State != board.EndMark {
 			return &hotline.Final{Facts: hotline.Facts{State: b.Facts.State}}
 		}
 	}

@@ -99,6 +99,29 @@ func (s *Reader) annotateTasks(ctx context.Context, a *board.Agenda, files histo
 	}
 }
 
+// wordsSince lists the statements that may overtake a victim's word among some alarms, with their
+// retractions. It reads nothing unless such a word waits, and at most one page.
+func (s *Reader) wordsSince(ctx context.Context, alarms []board.Task) history.Files {
+	var times []hotline.Time
+	for n := range alarms {
+		if t := &alarms[n]; board.WordOf(t) != 0 {
+			times = append(times, t.Opened, t.Header.Issued) // a newer word can arrive first
+		}
+	}
+	if times == nil {
+		return nil
+	}
+
+	r := query.IndexRequest(hotline.MaxDeskInbox, 0)
+	r.Kinds = []hotline.Kind{hotline.KindText, hotline.KindInformation, hotline.KindInquiry, hotline.KindRetract}
+	r.Since, r.InCases = slices.Min(times), true
+	page, err := s.Conn.FetchInboxPage(ctx, r)
+	if err != nil {
+		return nil // the alarms must ring without it
+	}
+	return history.FilesOf(page.Items...)
+}
+
 // describeCall adds the caller to a call for the director, and a statement that says what the case
 // is about: the one that gave the case its id may be the peer's own. After an error, the task still
 // says who is called.

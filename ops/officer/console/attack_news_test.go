@@ -74,16 +74,16 @@ func TestResumedAttackReturns(t *testing.T) {
 		}
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
 		xa.send(hotline.KindSupplement, alert, "text=Nothing new.")
-		listed("!Attacks that go on")
+		listed("!Incidents that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "indicator=192.0.2.91", "text=From a new host.")
 		listed(said("source"))
 		xa.send(hotline.KindFinal, alert, "state=ended", "text=Both are off.")
 		xa.send(hotline.KindSupplement, alert, "state=ended", "text=For the record.")
-		listed("!Attacks that go on")
+		listed("!Incidents that go on")
 		xa.send(hotline.KindSupplement, alert, "state=ongoing", "text=They are on again.")
 		listed(said("ongoing"))
 		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
-		listed("!Attacks that go on")
+		listed("!Incidents that go on")
 	})
 }
 
@@ -148,7 +148,7 @@ func TestEndReachesEveryList(t *testing.T) {
 		xb.shows("/", casePathOf(report))
 		xb.send(hotline.KindInformation, nil, "case="+report.ID.String(), "to=XC", "traffic=ended")
 		for _, side := range []*watch{xa, xb, xc} {
-			side.shows("status", "!Attacks that go on")
+			side.shows("status", "!Incidents that go on")
 		}
 		xb.shows("/print/hotline", "Reported by XC", "!Tell XC")
 	})
@@ -223,11 +223,11 @@ func correctAlongTrail(xa, xb, xc *watch, wrong []string) {
 	} else {
 		want = "192.0.2.92"
 		take("correct-onward", url.Values{"reason": {"mistaken"}, "text": {"The addresses were wrong."}})
-		xc.shows("status", "!Attacks that go on")
+		xc.shows("status", "!Incidents that go on")
 		take("onward", nil)
 	}
 	xa.shows("status", "!still lists something")
-	xc.shows("status", "Attacks that go on")
+	xc.shows("status", "Incidents that go on")
 	if rows := xc.refreshed().session().CurrentStatus().Attacks; len(rows) != 1 ||
 		!slices.Equal(rows[0].First.Sources(), []string{want}) {
 		xc.Errorf("XC does not see one attack from %s: %+v", want, rows)

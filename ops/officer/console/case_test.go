@@ -68,7 +68,7 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 		t.Fatal("the ledger still knows the case")
 	}
 	b.Browser.Get(casePathOf(alert)).Has("This case is closed")
-	b.Until("/cases?show=ended", ">Closed</b>").Has(">IMMEDIATE</b>")
+	b.Until("/cases?show=ended", ">Closed, end not confirmed</b>").Has(">IMMEDIATE</b>")
 	b.Browser.Get("/cases?show=open").Has("No case matches")
 
 	acknowledge(report(hotline.KindSupplement, &hotline.Supplement{Facts: hotlinetest.Facts()}))

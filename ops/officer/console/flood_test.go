@@ -70,8 +70,8 @@ func TestFloodHidesNoOtherAttack(t *testing.T) {
 	g.flood(flood)
 	g.warnAll()
 	g.run(g.operator)
-	page := g.Until("/", "The quiet one", "More attacks").Text
-	now := wordsOf(page, `<ul class="situations">.*?<div id="tasks"`) + " " + wordsOf(page, `More attacks.*?</p>`)
+	page := g.Until("/", "The quiet one", "More incidents").Text
+	now := wordsOf(page, `<ul class="situations">.*?<div id="tasks"`) + " " + wordsOf(page, `More incidents.*?</p>`)
 	for _, list := range []string{now, attacksInStatus(g.printStatus(g.operator))} {
 		counted := fmt.Sprint(": ", flood-strings.Count(list, "Flood"))
 		if !strings.Contains(list, "The quiet one") || strings.Count(list, "Everywhere") != 1 || !strings.HasSuffix(list, counted) {
@@ -131,5 +131,5 @@ func (b *bed) printStatus(s *officer.Session) string {
 }
 
 func attacksInStatus(text string) string {
-	return regexp.MustCompile(`Attacks that go on\n( .*\n)*(More attacks.*)?`).FindString(text)
+	return regexp.MustCompile(`Incidents that go on\n( .*\n)*(More incidents.*)?`).FindString(text)
 }

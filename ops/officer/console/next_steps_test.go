@@ -113,7 +113,7 @@ func TestDeskAsksToPutAnEarlyEndOnRecord(t *testing.T) {
 	after(t, (*play).ask, []string{"XB ended", "XA reply=done"}, func(p *play) {
 		const step = "whether the traffic has ended"
 		xb := p.desks["XB"]
-		xb.shows("status", step, "!Attacks that go on")
+		xb.shows("status", step, "!Incidents that go on")
 		xb.refreshed().shows("/", step)
 		xb.shows(p.cases["XB"], "step-confirm")
 		p.do("XB ended")
@@ -155,7 +155,7 @@ func TestPassedOnRequestIsCorrected(t *testing.T) {
 		p.doAll("XB add=continues", "XA pass")
 		p.desks["XC"].shows(p.cases["XC"], p.lastHost())
 		p.doAll("XB ended", "XA pass")
-		p.desks["XC"].shows("status", "!Attacks that go on")
+		p.desks["XC"].shows("status", "!Incidents that go on")
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/prose"
 )
 
 const hour = hotline.Time(time.Hour / time.Millisecond)
@@ -43,7 +44,8 @@ func TestMatchingNoticeIsShownBeforeAnAccusation(t *testing.T) {
 	door(row).Lacks(remark)
 }
 
-// Promise: Cases lists an open vote and a running scan as open, and a scan that is over as ended.
+// Promise: an open vote and a running scan are open, and a scan that is over has ended. Cases, the
+// page of a case and its report agree on that.
 func TestRunningBusinessIsNoEndedCase(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")
@@ -55,11 +57,26 @@ func TestRunningBusinessIsNoEndedCase(t *testing.T) {
 	for _, st := range []*hotline.Statement{scan, over, vote} {
 		b.Group.Take(st)
 		if st.Header.Kind.Rules().OpensAck {
-			b.Group.Take(b.XA.Acknowledgement(b.Time(), st))
+			b.acknowledgeAndDeliver(st)
 		}
+	}
+	h := b.XA.Header(hotline.KindAdvanceNotice, b.Time(), hotlinetest.To("XB"))
+	ours := b.XA.By(h, &hotline.AdvanceNotice{Activity: 1, From: b.Time(), Until: b.Time() + hour}, "O1")
+	b.Group.Take(ours)
+	b.Group.Receipt(ours.ID)
+	if h.Kind.Rules().OpensAck {
+		b.Group.Take(b.XB.Acknowledgement(b.Time(), ours))
 	}
 	b.catchUp()
 
 	b.Until("/cases?show=ended", casePathOf(over)).Lacks(casePathOf(scan), casePathOf(vote))
-	b.Until("/cases?show=open", casePathOf(scan), casePathOf(vote)).Lacks(casePathOf(over))
+	b.Until("/cases?show=open", casePathOf(scan), casePathOf(vote), casePathOf(ours)).Lacks(casePathOf(over))
+
+	settled := prose.English("console.case-settled")
+	for _, st := range []*hotline.Statement{scan, ours, vote} {
+		b.Browser.Get(casePathOf(st)).Lacks(settled, prose.English("console.stands-unwarned"))
+		b.Browser.Get("/print/hotline/" + st.InCase().Key()).Lacks(settled)
+	}
+	b.Browser.Get(casePathOf(over)).Has(settled)
+	b.Browser.Get("/print/hotline/" + over.InCase().Key()).Has(settled)
 }

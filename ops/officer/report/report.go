@@ -115,12 +115,12 @@ func checkSummary(r *board.Report) error {
 }
 
 // withOpenCasesFirst returns a copy of a report. To its reader a case is open while somebody must
-// act, even if no deadline runs.
+// act, even if no deadline runs, and while its vote or its announced activity runs.
 func withOpenCasesFirst(r *board.Report) *board.Report {
 	own := *r
 	own.Cases = slices.Clone(r.Cases)
 	for i, c := range own.Cases {
-		if c.State == words.CaseSettled && c.Movers != nil {
+		if c.State == words.CaseSettled && c.Movers != nil || r.Open.KeepsOpen(c.ID, r.Made) {
 			open := *c.Case
 			open.State = words.CaseOpen
 			own.Cases[i].Case = &open

@@ -254,6 +254,8 @@ func (p *page) standing(c *board.ReportCase) string {
 	state := stateNames[c.State]
 	if p.isEndedVote(c) {
 		state = "console.case-voted"
+	} else if board.LacksConfirmation(&c.CaseSummary) {
+		state = "console.case-closed-unconfirmed"
 	}
 	return join(p.List(names)+others(len(c.Parties)), p.Text(state), p.owner(c))
 }

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/board"
 )
@@ -97,5 +99,20 @@ func (p *Sheet) writeCommands(t *board.Text, command CommandFunc) {
 	}
 	if t.IsFolded {
 		p.Line(indent+p.Text("console.attack-card-rows"), p.command("hotline status --verbose"))
+	}
+}
+
+// WriteEndQuestions asks a victim about reports of an end, with the command of each answer. Those
+// send a phrase, because a liaison may not sign a confirmation.
+func (p *Sheet) WriteEndQuestions(reports []*casefile.Statement) {
+	for _, x := range reports {
+		offer := func(answer string, says hotline.Confirmation) {
+			p.Line("  " + answer)
+			p.Line(indent + p.command(board.PhraseCommand(x.From, x, casefile.Phrase(says))))
+		}
+		p.Line()
+		p.Line(board.AskAboutEnd(p.Formatter(), x.From))
+		offer(p.Text("console.step-ended"), hotline.TrafficEnded)
+		offer(p.Text("console.step-continues"), hotline.TrafficContinues)
 	}
 }

@@ -33,7 +33,8 @@ func newAckCmd(a *cli.App) *cobra.Command {
 			"Without ID the most urgent statement that waits is shown, and you are asked whether to acknowledge it.\n\n" +
 			"With --from you read all waiting statements of one party, each different content once, and are asked whether to\n" +
 			"acknowledge them together. Only the statements shown are acknowledged. --case does the same for all that waits in\n" +
-			"the case of ID, from any party, in the order of the conversation.",
+			"the case of ID, from any party, in the order of the conversation.\n\n" +
+			"After a report that says \"ended\", the victim gets the commands that say \"It has ended\" and \"It goes on\".",
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
@@ -130,7 +131,10 @@ func confirmReview(ctx context.Context, s *cli.Session, r *officer.BulkAck) erro
 		return err
 	}
 	result := map[string]any{"from": prose.JoinParties(r.Senders()), "statements": words.JSONValue(ids)}
-	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(formatAcknowledgedCount(s, r, ids)) })
+	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
+		p.Line(formatAcknowledgedCount(s, r, ids))
+		p.WriteEndQuestions(r.EndsToConfirm(ctx))
+	})
 }
 
 func formatAcknowledgedCount(s *cli.Session, r *officer.BulkAck, ids []hotline.ID) string {
@@ -176,5 +180,6 @@ func acknowledge(ctx context.Context, s *cli.Session, id string, note *hotline.N
 	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteSent(sent)
 		p.Line("  "+p.Say("acknowledged"), p.Isolate(st.Label().String()), p.Title(h, body))
+		p.WriteEndQuestions(s.EndsToConfirm(ctx, st, body))
 	})
 }

@@ -369,8 +369,9 @@ func (s *Screen) deliverPending(ctx context.Context) (string, error) {
 	if s.pending.Kind == hotline.KindDetection {
 		return b.Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " + b.Text("console.step-logged", "index", index), nil
 	}
-	return b.Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party", string(s.chosen.duty.Peer),
-		"index", index, "time", s.newPrinter(s.out).Clock(sent.Place.Time)), nil
+	done := b.Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party", string(s.chosen.duty.Peer),
+		"index", index, "time", s.newPrinter(s.out).Clock(sent.Place.Time))
+	return done + s.endQuestions(s.EndsToConfirm(ctx, s.chosen.st, s.chosen.body)), nil
 }
 
 // handlePassphraseInput collects the typed passphrase, and goes on with the officer's act once it

@@ -50,7 +50,11 @@ func (s *Screen) isOnLastReviewPage() bool {
 func (s *Screen) acknowledgeReviewed(ctx context.Context) (string, error) {
 	err := s.signAct(ctx)
 	ids := s.review.Acknowledged
-	return s.Book.Say("review-done", "party", prose.JoinParties(s.review.Senders()), "count", strconv.Itoa(len(ids))), err
+	done := s.Book.Say("review-done", "party", prose.JoinParties(s.review.Senders()), "count", strconv.Itoa(len(ids)))
+	if err != nil {
+		return done, err
+	}
+	return done + s.endQuestions(s.review.EndsToConfirm(ctx)), nil
 }
 
 // selectedMultiStatementRow returns the selected statement's row if that row aggregates several

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -41,6 +42,14 @@ func (s *Screen) acknowledgementSentence() string {
 	b, st := s.Book, s.chosen.st
 	return b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind", b.Kind(st.Header.Kind),
 		"id", st.ID.Short(), "party", string(st.Header.From))
+}
+
+// endQuestions returns the question about the first of some reports of an end, or "". More would
+// push the next alarm off the screen.
+func (s *Screen) endQuestions(reports []*casefile.Statement) string {
+	var out strings.Builder
+	s.newPrinter(&out).WriteEndQuestions(reports[:min(len(reports), 1)])
+	return strings.TrimRight(out.String(), "\n")
 }
 
 // signPanelLines returns the signing panel from its first visible line on.

@@ -253,11 +253,11 @@ func TestWatchListsAttacks(t *testing.T) {
 	failed := board.Overview{Status: new(desk.StatusView)}
 	failed.NoteRead(board.AttacksPart, desk.ErrNoAnswer)
 	for want, list := range map[string]board.Overview{
-		"from XB against XA":     {Attacks: []board.AttackRow{row}},
-		"Waiting for XB":         {Attacks: []board.AttackRow{row}},
-		"…  hotline status":      {Attacks: many},
-		"More attacks may go on": {UnreadCases: 1},
-		desk.ErrNoAnswer.Error(): failed,
+		"from XB against XA":       {Attacks: []board.AttackRow{row}},
+		"Waiting for XB":           {Attacks: []board.AttackRow{row}},
+		"…  hotline status":        {Attacks: many},
+		"More incidents may go on": {UnreadCases: 1},
+		desk.ErrNoAnswer.Error():   failed,
 	} {
 		w.overview.Take(&list, board.SlowParts)
 		if frame := strings.Join(w.Frame(120, 24), "\n"); !strings.Contains(frame, want) {

@@ -88,6 +88,7 @@ func asksForCall(t *board.Task) bool {
 // stillToDo is what our party must do about statements that it has acknowledged.
 type stillToDo struct {
 	Warnings []shownWarning
+	Ends     []string // the questions about reports of an end
 	Tasks    []taskRow
 	More     int
 }
@@ -105,6 +106,9 @@ const maxStill = 3
 func (w *rowWriter) stillToDo(ctx context.Context, t *board.Task, statements []statement) *stillToDo {
 	still := new(stillToDo)
 	for _, st := range statements {
+		if st.withheld == nil && w.state.EndsToConfirm(ctx, st.Statement, st.body) != nil {
+			still.Ends = append(still.Ends, board.AskAboutEnd(w.format, st.Header.From))
+		}
 		warns := casefile.IsAlert(st.Header.Kind) || st.id == t.Subject && t.Added != nil
 		isRealWarning := st.withheld == nil && warns && st.Header.Status == hotline.Actual
 		if isRealWarning && !w.state.Standing(st.InCase(), st.id).Retracted {
@@ -126,7 +130,7 @@ func (w *rowWriter) stillToDo(ctx context.Context, t *board.Task, statements []s
 			still.Tasks = append(still.Tasks, w.task(ctx, e.Task))
 		}
 	}
-	if still.Warnings == nil && still.Tasks == nil {
+	if still.Warnings == nil && still.Ends == nil && still.Tasks == nil {
 		return nil
 	}
 	return still

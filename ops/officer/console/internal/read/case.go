@@ -62,6 +62,9 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if status := i.CurrentStatus(); status.KeepsOpen(in, i.Time()+status.Drift) {
+		c.State = words.CaseOpen
+	}
 	p := &casePage{Case: c, Instrument: i.Name, Path: i.CaseURL(in),
 		Title: r.CaseTitle(i, i.CachedStatement(r.Context(), c.Subject)),
 		With:  r.Formatter().PartyNames(c.Parties), Ending: describeCaseEnding(r, c)}
@@ -108,6 +111,9 @@ func caseView(r *web.Request, i *session.Session) (*web.Response, error) {
 
 // Badges returns the status and the precedence of the case.
 func (p *casePage) Badges() hotline.Urgency { return badgesOf(&p.CaseSummary) }
+
+// StateBadge says how the case has ended.
+func (p *casePage) StateBadge() stateBadge { return stateBadgeOf(&p.CaseSummary) }
 
 // addSituations lets the head of the page speak for its situations. That of a flood stands for all
 // its cases.

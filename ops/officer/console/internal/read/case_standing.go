@@ -44,8 +44,9 @@ type victimButtons struct {
 	// AskOrigin leads to a request to another state, if To has only reported the traffic, or says
 	// that it is not from its networks.
 	AskOrigin web.Link
-	OnlyEnds  bool // To has lost the case, so only the word that ends our own row is of use
-	Sealed    bool // we have said that it continues, and no auditor can see that
+	OnlyEnds  bool   // To has lost the case, so only the word that ends our own row is of use
+	Question  string // asks us about To's report of the end; "" if no such report waits for our word
+	Sealed    bool   // we have said that it continues, and no auditor can see that
 }
 
 const (
@@ -127,6 +128,9 @@ func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *stan
 	switch ending := describeCaseEnding(r, p.Case); {
 	case ending != "" && !slices.ContainsFunc(p.AttackRows, func(a board.AttackRow) bool { return a.First.GoesOn() }):
 		s.Sentence, s.Class = ending, string(p.State)
+		if p.State == words.CaseClosed && !board.LacksConfirmation(&p.CaseSummary) {
+			s.Class += " confirmed"
+		}
 	case s.Source != nil:
 		s.Since = s.Source.Time
 		if p.Continues != nil {
@@ -174,6 +178,12 @@ func (p threadOfCase) victimButtons(r *web.Request, i *session.Session) (list []
 		}
 		b := victimButtons{Action: "/traffic/" + i.Name, To: other, Case: about.ID,
 			OnlyEnds: !slices.Contains(listeners(i, p.Case), other)}
+		isReportedEnded := func(x casefile.Attack) bool {
+			return x.Other == other && x.Traffic == casefile.ReportedEnded && board.ReportOfEnd(&x, i.Party()) != nil
+		}
+		if slices.ContainsFunc(p.Attacks, isReportedEnded) {
+			b.Question = board.AskAboutEnd(r.Formatter(), other)
+		}
 		isAbsent := func(x casefile.Attack) bool { return x.Other == other && x.Absence.IsAbsent() }
 		if i.MaySignKind(hotline.KindInquiry) && !slices.ContainsFunc(p.Attacks, isAbsent) {
 			p.offerRequest(r, i, a, &b)

@@ -87,6 +87,7 @@ func (c *caseLine) join(other *caseLine) {
 	c.Parties = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Parties, other.Parties))))
 	c.Continues = slices.Compact(slices.Concat(c.Continues, other.Continues))
 	c.Owed, c.Marks = slices.Concat(c.Owed, other.Owed), slices.Concat(c.Marks, other.Marks)
+	c.Attacks = slices.Concat(c.Attacks, other.Attacks)
 	c.Precedence = min(c.Precedence, other.Precedence)
 	// The flood is as open as its least settled case.
 	order := []words.CaseState{words.CaseOpen, words.CaseState(casefile.Unconfirmed), words.CaseSettled, words.CaseClosed, words.CaseRetracted}
@@ -102,6 +103,19 @@ func badgesOf(c *words.CaseSummary) hotline.Urgency {
 
 // Badges returns the status and the precedence of the case.
 func (c caseLine) Badges() hotline.Urgency { return badgesOf(&c.CaseSummary) }
+
+// stateBadge is the data of the part "case-state".
+type stateBadge struct {
+	State             words.CaseState
+	LacksConfirmation bool
+}
+
+func stateBadgeOf(c *words.CaseSummary) stateBadge {
+	return stateBadge{c.State, board.LacksConfirmation(c)}
+}
+
+// StateBadge says whether the case is open, or how it has ended.
+func (c caseLine) StateBadge() stateBadge { return stateBadgeOf(&c.CaseSummary) }
 
 // NextDebt returns what we must send first in an open case, or else what the other side must. It
 // returns nil if nothing is owed.

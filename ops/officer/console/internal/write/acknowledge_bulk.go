@@ -27,6 +27,7 @@ func (a *bulkAcknowledgement) show(r *request, c *confirmation, frame signingPag
 		page.Cards = append(page.Cards, rest.Cards...)
 		page.Corrections = append(page.Corrections, rest.Corrections...)
 		page.LeftOut = append(page.LeftOut, rest.LeftOut...)
+		page.Ends = append(page.Ends, rest.Ends...)
 		page.Cautions.add(rest.Cautions)
 		page.Title, page.Signs = r.Translate("nothing-signed"), r.TranslateFormText("flood-has-all", "officer", c.in.Self.Name)
 	}
@@ -64,6 +65,7 @@ type reviewPage struct {
 	Cautions    cautions
 	Corrections []correctionCard
 	Cards       []*web.ContentCard // the contents that are part of no correction
+	Ends        []endQuestion
 }
 
 func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame signingPage) *reviewPage {
@@ -75,6 +77,7 @@ func (r *request) newReviewPage(i *session.Session, s *waitingStatements, frame 
 	if review, err := s.review.Review(r.Context(), r.reviewFormatter()); err == nil {
 		page.Cautions = r.showReview(s, review)
 	}
+	page.Ends = r.askAboutEnds(i, s.review.EndsToConfirm(r.Context()))
 	if s.inCase != nil {
 		for _, card := range page.Cards {
 			card.AddStanding(r.Request, i, *s.inCase)

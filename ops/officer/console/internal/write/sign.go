@@ -74,7 +74,13 @@ func handleSignAndSend(r *request) (*web.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.sign(c, fromReview{})
+	result, err := r.sign(c, fromReview{})
+	if err == nil && c.outcome.Load() != nil {
+		if review, err := r.reviewAnswerAboutEnd(c.in); review != nil || err != nil {
+			return review, err
+		}
+	}
+	return result, err
 }
 
 func (fromReview) revise(r *request, c *confirmation) (*web.Response, error) {

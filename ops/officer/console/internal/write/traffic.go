@@ -16,13 +16,18 @@ import (
 // victim can press "stop", "continues" or "ended". The other state can press "stopped", or "pass"
 // to forward news. No form is saved, so the officer's unsent forms are not overwritten.
 func handleTraffic(r *request, i *session.Session) (*web.Response, error) {
-	a := form.Answers{schema.Language: {string(r.Language())}}
+	a := form.Answers{}
 	for _, name := range []string{schema.To, schema.Case, schema.Onward} {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
 		}
 	}
-	word := r.PostFormValue(schema.Traffic)
+	return r.reviewWord(i, r.PostFormValue(schema.Traffic), a)
+}
+
+// reviewWord leads to the review of a button's statement. a names its addressee and its case.
+func (r *request) reviewWord(i *session.Session, word string, a form.Answers) (*web.Response, error) {
+	a[schema.Language] = []string{string(r.Language())}
 	if word == "ended" || word == "continues" {
 		// The case may hold reports of other attacks. Preparing the word reports any error.
 		if st, _, err := i.Reader().FindCase(r.Context(), a.Text(schema.Case)); err == nil && st.Header.Kind == hotline.KindThirdPartyReport {
