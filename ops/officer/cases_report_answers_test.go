@@ -244,14 +244,14 @@ func TestAnswerOutlastsACorrectedRequest(t *testing.T) {
 	d.wantAll("the brief of the period", brief, inEnglish().Text("situation.said-interim"))
 }
 
-// Promise: the report counts the sources of a flood, and lists none of them.
+// Promise: the report takes the rows that did not fit for no sources, and lists none of a sample.
 func TestFloodsSourcesAreCounted(t *testing.T) {
 	d := newMemoryDesk(t)
 	body := inquiryAbout(firstSource, secondSource)
 	body.Traffic.Omitted = 1999
 	request := d.say("XB", "XA", hotline.KindInquiry, body, toStop)
 	_, record := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
-	d.wantAll("the record", record, "2001", attacked)
+	d.wantAll("the record", record, codebook.WithoutIsolates(inEnglish().Text("situation.at-least", "count", "2")), attacked)
 	if strings.Contains(record, secondSource) {
 		t.Errorf("the record lists a source:\n%s", record)
 	}

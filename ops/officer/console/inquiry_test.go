@@ -58,7 +58,7 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 		t.Errorf("the sheet shows the question %d times", n)
 	}
 	b.Browser.Post(draft.Link("/withdraw/"))
-	if got := releaser.Browser.Post(sheet.Link("/sheet/")); got.Status != 422 || len(b.Group.Signed()) != 0 {
+	if got := releaser.Browser.Post(sheet.Link("/sheet/")); got.Status != 404 || len(b.Group.Signed()) != 0 {
 		t.Errorf("%d: a question that was taken back is sent %d times", got.Status, len(b.Group.Signed()))
 	}
 	b.Group.holds(t, 1, 0)
