@@ -244,16 +244,17 @@ func TestAnswerOutlastsACorrectedRequest(t *testing.T) {
 	d.wantAll("the brief of the period", brief, inEnglish().Text("situation.said-interim"))
 }
 
-// Promise: the report takes the rows that did not fit for no sources, and lists none of a sample.
+// Promise: the report takes the rows that did not fit for no sources, and names those that did.
 func TestFloodsSourcesAreCounted(t *testing.T) {
 	d := newMemoryDesk(t)
 	body := inquiryAbout(firstSource, secondSource)
 	body.Traffic.Omitted = 1999
 	request := d.say("XB", "XA", hotline.KindInquiry, body, toStop)
 	_, record := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
-	d.wantAll("the record", record, codebook.WithoutIsolates(inEnglish().Text("situation.at-least", "count", "2")), attacked)
-	if strings.Contains(record, secondSource) {
-		t.Errorf("the record lists a source:\n%s", record)
+	d.wantAll("the record", record, codebook.WithoutIsolates(inEnglish().Text("situation.at-least", "count", "2")), attacked,
+		secondSource)
+	if strings.Contains(record, "2001") {
+		t.Errorf("the record counts rows as sources:\n%s", record)
 	}
 }
 

@@ -33,9 +33,12 @@ func (x *Searcher) readLists(ctx context.Context, s *Session) {
 		isWhole[f.Sealed.String()] = f.Whole
 	}
 
-	began, settled := time.Now(), 0
+	// A list that has begun is read to its end, or a slow line would never bring one.
+	budget, cancel := context.WithTimeout(ctx, listsWait)
+	defer cancel()
+	settled := 0
 	for _, r := range unread {
-		if !isWhole[r.List.File] || time.Since(began) > listsWait {
+		if !isWhole[r.List.File] || budget.Err() != nil {
 			continue
 		}
 		sources, ok, err := s.Courier().ListSources(ctx, r.ID)
