@@ -172,7 +172,7 @@ func TestReportUpToALabel(t *testing.T) {
 		d.shows(d.report("XA-O1", "status", "--up-to", "AMBER+STRICT"), "TLP:AMBER&#43;STRICT", "!Secret two", "!Secret four")
 
 		d.run("XA-O1", "reply", request, "--outcome", "stop=done", "--tlp", "RED", "--text", "Secret seven")
-		d.shows(amber(), "only a part", "!Water works", "!Secret")
+		d.shows(amber(), "only a part", "Water works", "Something is withheld", "!Stopped", "!Secret")
 		d.shows(d.try(nil, "XA-O1", "status", "--up-to", "AMBER"), "usage", "only to --report")
 		d.shows(d.try(nil, "XA-O1", "status", "--report", "x", "--up-to", "GREEN"), "usage", "AMBER+STRICT")
 	})

@@ -44,6 +44,10 @@ type AttackRow struct {
 	// Listings works out the addresses of the case on demand. It is no function, because desks
 	// compare rows to find out whether anything has changed.
 	Listings interface{ Addresses() []indicators.Listing } `json:"-"`
+
+	// isUncertain is set if the row lacks a statement that decides how the attack stands; see
+	// [Situation.Redacted].
+	isUncertain bool
 }
 
 // holdsDuty reports whether the attack's row covers a duty, so that the duty is not listed

@@ -45,6 +45,7 @@ const (
 	Uncarried Turn = "uncarried" // a file for the state is still here
 	HasLeft   Turn = "left"
 	LostLog   Turn = "lost"
+	Unknown   Turn = "withheld" // it follows from a statement that the reader may not get
 )
 
 // Sources counts what the newest round of an attack names, with its list.
@@ -97,7 +98,7 @@ func (s *Situation) linesOf(a *AttackRow) (lines []*Line) {
 	self, first := s.list.Self(), &a.First
 	add := func(of *casefile.Attack, role Role) {
 		l := &Line{State: of.Peer(self), Role: role, Row: a, Attack: of, Label: labelOf(a.TLP)}
-		l.Sources = countSources(a.File, of, l.Label)
+		l.Sources = countSources(a, of, l.Label)
 		lines = append(lines, l)
 	}
 	switch {
@@ -139,6 +140,8 @@ func turnIn(l *Line, all []*Line, self hotline.Party) Turn {
 	}
 	isAbsent := a.First.GoesOn() && a.First.Absence.IsAbsent() && l.Role != Further || a.First.Absence.Party == l.State
 	switch {
+	case a.isUncertain:
+		return Unknown
 	case isOurs:
 		return Ours
 	case isAbsent && a.First.Absence.HasLeft():
@@ -155,12 +158,16 @@ func turnIn(l *Line, all []*Line, self hotline.Party) Turn {
 
 // countSources counts the sources of an attack. It leaves out statements that are stricter than
 // a label, because even their number says something.
-func countSources(f *casefile.File, a *casefile.Attack, label hotline.TLP) (c Sources) {
+func countSources(row *AttackRow, a *casefile.Attack, label hotline.TLP) (c Sources) {
 	lists := slices.DeleteFunc(slices.Clone(a.Lists), func(x *casefile.Statement) bool {
 		return x.Body == nil || labelOf(x.TLP) < label
 	})
 	c.Partial = len(lists) < len(a.Lists)
-	c.now, c.first = history.SourcesOfAttack(f, lists)
+	c.now, c.first = history.SourcesOfAttack(row.File, lists)
+	if row.Listings != nil && len(row.File.Retractions()) > 0 { // a request may repeat what was taken back
+		wrong := history.RetractedSources(row.File, row.Listings.Addresses(), label)
+		c.now, c.first = c.now.Without(wrong), c.first.Without(wrong)
+	}
 	c.Count, c.AtLeast = c.now.Count, c.now.AtLeast
 	if c.first.Count != c.Count {
 		c.First = c.first.Count

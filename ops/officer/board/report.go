@@ -18,6 +18,9 @@ type Report struct {
 	TLP   hotline.TLP
 	Cases []ReportCase   // the gravest first
 	Talk  []*words.Entry // statements of the period outside any case, the oldest first
+	// RowsUpTo works out the rows of the attacks anew, without the statements that are stricter
+	// than a ceiling. Only the report of a period has it.
+	RowsUpTo func(ceiling hotline.TLP) []AttackRow `json:"-"`
 	// Open and Status are the parts of the list of what is open. In the report of one case, they
 	// hold only the items of that case. To that of a period, the caller adds Open.Unsent.
 	Open   Overview

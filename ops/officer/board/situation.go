@@ -192,7 +192,12 @@ func (s *Situation) IsAttack() bool { return s.Rows != nil }
 
 // GoesOn reports whether the situation is an attack that goes on with some state.
 func (s *Situation) GoesOn() bool {
-	return slices.ContainsFunc(s.Rows, func(a *AttackRow) bool { return a.First.GoesOn() })
+	return slices.ContainsFunc(s.Rows, func(a *AttackRow) bool { return a.First.GoesOn() && !a.isUncertain })
+}
+
+// HasEnded reports whether the situation is an attack that is known to go on with no state.
+func (s *Situation) HasEnded() bool {
+	return s.IsAttack() && !slices.ContainsFunc(s.Rows, func(a *AttackRow) bool { return a.First.GoesOn() || a.isUncertain })
 }
 
 // IsCalm reports whether we have done our part of an attack, and nobody has objected since.
@@ -279,7 +284,7 @@ func Compare(x, y *Situation) int {
 }
 
 func (s *Situation) rank() int {
-	hasEnded := s.IsAttack() && !s.GoesOn()
+	hasEnded := s.HasEnded()
 	rests := !s.IsAttack() && s.Section == WaitingSection && s.ActBy == 0
 	return slices.Index([]bool{s.LifeAtRisk, !s.IsCalm() && !hasEnded && !rests, s.IsCalm(), hasEnded, rests}, true)
 }

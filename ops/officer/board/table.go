@@ -161,6 +161,9 @@ const maxQuoted = 3
 // cell words one side's sayings in some lines that stand alike. Each has the newest of their times.
 func (w *Writer) cell(s *Situation, alike []*Line, of func(*Line) []Saying) (notes []Note) {
 	first := of(alike[0])
+	if first == nil && alike[0].Turn == Unknown { // it may have said what is withheld
+		return nil
+	}
 	if first == nil && alike[0].Attack.Traffic == casefile.TakenBack {
 		return []Note{{Code: "nothing", Text: w.Text("situation.said-nothing-stands")}}
 	}

@@ -237,6 +237,8 @@ func (s *Reader) addPeriodCases(ctx context.Context, r *board.Report, status *de
 	if err != nil {
 		return err
 	}
+	v := s.Viewpoint()
+	r.RowsUpTo = func(ceiling hotline.TLP) []board.AttackRow { return rowsUpTo(read, v, ceiling) }
 	r.MoreCases = len(seq.Without(ids, seq.Map(read, func(c *history.Case) hotline.CaseID { return c.ID })...))
 	r.MoreAttacks = s.stillUnread(unread, live, read)
 	var shown []hotline.CaseID

@@ -127,6 +127,43 @@ func (c SourceCount) Plus(other SourceCount) SourceCount {
 	return sum
 }
 
+// Without returns the count without some of the sources that it names.
+func (c SourceCount) Without(sources []string) SourceCount {
+	named := seq.Without(c.Named, sources...)
+	c.Count -= uint64(len(c.Named) - len(named))
+	c.Named = named
+	return c
+}
+
+// RetractedSources returns the addresses that the listings of a case have only as retracted, even
+// if another state's statement still repeats them. It leaves out those that were taken back under
+// a label stricter than the given one.
+func RetractedSources(f *casefile.File, listings []indicators.Listing, label hotline.TLP) []string {
+	var retracted, kept []string
+	for _, l := range listings {
+		source := asSource(cmp.Or(l.Row.Source, l.Network, l.Indicator))
+		if l.State == indicators.Retracted {
+			retracted = append(retracted, source)
+		} else {
+			kept = append(kept, source)
+		}
+	}
+	for _, by := range f.Retractions() {
+		if x := f.Find(by.Re); x != nil && by.TLP < label {
+			kept = append(kept, seq.Map(casefile.Listed(x.Body), asSource)...)
+		}
+	}
+	return seq.Without(retracted, kept...)
+}
+
+// asSource spells a listed value as [SourceCount.Named] does.
+func asSource(value string) string {
+	if network, err := netip.ParsePrefix(value); err == nil && network.IsSingleIP() {
+		return network.Addr().String()
+	}
+	return value
+}
+
 // Number returns "5" or "at least 5".
 func (c SourceCount) Number(b *codebook.Book) string {
 	number := strconv.FormatUint(c.Count, 10)

@@ -38,8 +38,12 @@ func WriteUpTo(w io.Writer, r *board.Report, ceiling hotline.TLP, b *codebook.Bo
 		p.Warnings = append(p.Warnings, p.Text("console.talk-incomplete"))
 	}
 	p.board = new(board.Board)
+	var allowed []board.AttackRow
+	if r.RowsUpTo != nil {
+		allowed = r.RowsUpTo(ceiling)
+	}
 	for _, s := range situations.Situations {
-		if part := s.Redacted(ceiling); part != nil {
+		if part := s.Redacted(ceiling, allowed); part != nil {
 			p.board.Situations = append(p.board.Situations, part)
 		}
 	}

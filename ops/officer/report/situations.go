@@ -15,7 +15,7 @@ import (
 
 // block is one situation in the brief. What we must do in it stands under a heading of its own.
 type block struct {
-	Class       string // live, ended, practice or business
+	Class       string // live, ended, uncertain, practice or business
 	Lead, Title string
 	Words       string // of other business: its author's own
 	About, Risk string
@@ -62,8 +62,10 @@ func (p *page) attackBlocks() (blocks []block) {
 			b.Class = "practice"
 		case t.GoesOn():
 			b.Class = "live"
-		default:
+		case t.HasEnded():
 			b.Class = "ended"
+		default:
+			b.Class = "uncertain"
 		}
 		b.Lead += p.Precedence(t.Precedence)
 		b.About = join(append([]string{t.Route}, p.sectorsAndOwner(t)...)...)

@@ -1,0 +1,73 @@
+package officer_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/report"
+)
+
+// upToAmber returns the markup of the report up to AMBER, after its heading.
+func (d *memoryDesk) upToAmber() string {
+	d.Helper()
+	r, err := d.session.Reader().PeriodReport(d.Context(), 1, false)
+	d.must(err)
+	var page strings.Builder
+	d.must(report.WriteUpTo(&page, r, hotline.TLPAmber, inEnglish().Book))
+	_, rest, _ := strings.Cut(page.String(), "</header>")
+	return rest
+}
+
+// Promise: an attack stays in a report up to a label when its newest word is stricter. The page is
+// the same whatever that word says, and concludes nothing.
+func TestStricterWordKeepsItsAttackInThePart(t *testing.T) {
+	red, f := withLabel(hotline.TLPRed), inEnglish()
+	pages := map[string]bool{}
+	for _, then := range []func(*memoryDesk, *hotline.Statement){
+		func(d *memoryDesk, q *hotline.Statement) { d.tell(q, hotline.TrafficEnded, red) },
+		func(d *memoryDesk, q *hotline.Statement) { d.tell(q, hotline.TrafficContinues, red) },
+		func(d *memoryDesk, q *hotline.Statement) { d.addSource(q, secondSource, red) },
+		func(d *memoryDesk, q *hotline.Statement) {
+			d.say("XB", "XA", hotline.KindReply, &hotline.Words{Text: "Secret"}, answering(q, hotline.ResultDone), red)
+		},
+	} {
+		d := newMemoryDesk(t)
+		request := d.ask("XA", "XB", firstSource)
+		d.answer(request, hotline.ResultNotFound)
+		d.say("XB", "XA", hotline.KindInquiry, &hotline.Inquiry{Questions: []string{"Secret"}}, toStop, red)
+		then(d, request)
+
+		page := d.upToAmber()
+		pages[page] = true
+		d.wantAll("the part", page, f.Text("situation.said-asks"), f.Text("situation.said-not-found"), f.Text("situation.turn-withheld"))
+		if regexp.MustCompile(`Secret|situation (live|ended)`).MatchString(page) || strings.Count(page, "<table") != 1 {
+			t.Errorf("the part tells too much:\n%s", page)
+		}
+	}
+	if len(pages) != 1 {
+		t.Errorf("the stricter words can be told apart: %v", pages)
+	}
+}
+
+// onlyLine returns the line of the one attack in a case.
+func (d *memoryDesk) onlyLine(of *hotline.Statement) *board.Line {
+	d.Helper()
+	r, err := d.session.Reader().CaseReport(d.Context(), *of.InCase(), false)
+	d.must(err)
+	_, b := board.OfReport(r)
+	return b.Attacks()[0].Lines[0]
+}
+
+// Promise: an address that its state has taken back is no source, although our request repeats it.
+func TestRetractedAddressIsNoSource(t *testing.T) {
+	d := newMemoryDesk(t)
+	reported := d.receiveReport(trafficFrom(firstSource, secondSource))
+	d.say("XA", "XB", hotline.KindInquiry, inquiryAbout(firstSource, secondSource), toStop, inCaseOf(reported))
+	d.correctReport(reported, firstSource, hotline.TLPAmber)
+	if got := d.onlyLine(reported).Sources; got.Count != 1 || got.First != 0 {
+		t.Errorf("%+v", got)
+	}
+}
