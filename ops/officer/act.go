@@ -140,10 +140,18 @@ func (a *Act) Sign(ctx context.Context, given review.Consent) error {
 }
 
 // checkForNews fails if a colleague has reported the same event while the officer read shown, or a
-// victim has reported more traffic. It also fails if the question of a position has closed.
+// victim has reported more traffic. It also fails if the question of a position has closed, or if
+// the attack has changed on which we give our word.
 func (a *Act) checkForNews(ctx context.Context, shown *review.Review) error {
 	ctx, reads := desk.BeginAct(ctx)
 	defer reads.End()
+	for _, part := range a.Parts {
+		// Another review would not show this news: the officer must read the case.
+		if err := a.session.checkWordIsCurrent(ctx, part.Message); err != nil {
+			return err
+		}
+	}
+
 	c := a.session.Composer()
 	news := review.FreshNews(shown, func(d *history.Draft) (*review.Check, error) {
 		found, _, err := c.checkDraft(ctx, messageOfDraft(d), d)

@@ -6,7 +6,11 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/report"
 )
 
@@ -69,5 +73,41 @@ func TestRetractedAddressIsNoSource(t *testing.T) {
 	d.correctReport(reported, firstSource, hotline.TLPAmber)
 	if got := d.onlyLine(reported).Sources; got.Count != 1 || got.First != 0 {
 		t.Errorf("%+v", got)
+	}
+}
+
+// Promise: an answer that stands below a newer word of its state is marked as the earlier one.
+func TestEarlierAnswerIsMarked(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource)
+	d.answer(request, hotline.ResultNotFound)
+	d.greet("XB", request, casefile.PhraseStopped)
+	brief, _ := d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantMatch(brief, "Stopped.*Earlier: A reply")
+}
+
+// Promise: one final report is one next step, with the earlier deadline of the duties that it meets.
+func TestFinalReportIsOneStep(t *testing.T) {
+	d := newMemoryDesk(t)
+	alert := d.say("XA", "XB", hotline.KindAlert, &hotline.Alert{Facts: hotlinetest.Facts()},
+		hotlinetest.In(hotline.CaseID{Party: "XA", ID: hotline.ID{1}}))
+	later := d.say("XA", "XB", hotline.KindSupplement, &hotline.Supplement{Facts: hotlinetest.Facts()},
+		inCaseOf(alert), hotlinetest.Re(alert.ID))
+	d.say("XB", "XA", hotline.KindText, &hotline.Note{Text: casefile.Phrase(hotline.TrafficEnded)}, inCaseOf(alert))
+	d.status.Duties = []desk.DutyView{
+		{Class: hotline.DutyFinal, Subject: alert.ID, Case: alert.InCase(), Deadline: d.now + 2000},
+		{Class: hotline.DutyProgress, Subject: later.ID, Case: alert.InCase(), Deadline: d.now + 1000},
+	}
+	c, err := d.session.Reader().Case(t.Context(), new(cases.Index), *alert.InCase(), 0)
+	d.must(err)
+
+	var due []hotline.Time
+	for _, a := range c.Next {
+		if a.Form == hotline.KindFinal {
+			due = append(due, a.Duty.Deadline)
+		}
+	}
+	if len(due) != 1 || due[0] != d.now+1000 {
+		t.Errorf("final reports are due at %v", due)
 	}
 }

@@ -21,6 +21,7 @@ type Saying struct {
 	From      hotline.Party
 	Statement *casefile.Statement // nil if it was not read
 	IsWord    bool                // it is its author's last word on the traffic
+	IsEarlier bool                // it is an answer that its author gave before that word
 	Corrects  bool                // the source that it names replaces a wrong one
 	Tone      Tone
 
@@ -297,6 +298,11 @@ func (s *Situation) completeCell(cell []Saying, side hotline.Party, a *casefile.
 		return 1 + x.Statement.Index
 	}
 	slices.SortStableFunc(cell, func(x, y Saying) int { return cmp.Compare(place(x), place(y)) })
+	for n := range cell {
+		x := &cell[n]
+		isAnswer := slices.Contains([]string{codeReply, codeInterim, codeDenied}, x.Code) && !x.IsWord
+		x.IsEarlier = isAnswer && cell[0].IsWord && x.Statement.Signed() < cell[0].Statement.Signed()
+	}
 	return cell
 }
 

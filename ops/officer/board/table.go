@@ -81,7 +81,7 @@ func (l *Line) likeness(now hotline.Time) string {
 		b.WriteString("|")
 		for _, x := range cell {
 			st := cmp.Or(x.Statement, new(casefile.Statement))
-			fmt.Fprint(&b, x.Code, x.Corrects, x.Tone, x.Further, x.Ground, x.Outcomes, x.Others, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
+			fmt.Fprint(&b, x.Code, x.IsEarlier, x.Corrects, x.Tone, x.Further, x.Ground, x.Outcomes, x.Others, x.Claim, cmp.Or(x.Former, new(Saying)).Claim)
 			if x.isUrgentMessage() {
 				fmt.Fprint(&b, st.Precedence)
 			}
@@ -229,6 +229,9 @@ func (w *Writer) saying(s *Situation, x *Saying) Note {
 		n.Text = codebook.Sentence(w.KindName(st.Kind))
 	default:
 		n.Text = w.Text(codebook.Key(key), "party", w.PartyName(x.Further))
+	}
+	if x.IsEarlier { // below the last word, it would pass for a newer one
+		n.Text = w.Text("situation.earlier", "what", n.Text)
 	}
 	if x.isUrgentMessage() {
 		n.Details = append(n.Details, w.Precedence(x.Statement.Precedence))

@@ -318,6 +318,12 @@ func (s *Reader) suggestNextStatement(c *board.Case, action words.CaseAction) {
 		return
 	}
 	for n := range c.Next {
+		if x := &c.Next[n]; isSameFinalReport(c.File, x, &action) {
+			if action.Duty.Deadline < x.Duty.Deadline {
+				x.Duty = action.Duty
+			}
+			return
+		}
 		if x := &c.Next[n]; x.Form == action.Form && x.About == action.About && (action.Duty != nil || action.Form != hotline.KindText) {
 			if x.Duty == nil && x.Do != string(casefile.Correct) {
 				x.Duty = action.Duty
@@ -327,6 +333,15 @@ func (s *Reader) suggestNextStatement(c *board.Case, action words.CaseAction) {
 	}
 	action.Allowed = s.MaySign(form.Of(action.Form))
 	c.Next = append(c.Next, action)
+}
+
+// isSameFinalReport reports whether one final report meets the duties of both actions. After a
+// correction, the progress report and the final one are owed for different statements.
+func isSameFinalReport(f *casefile.File, x, y *words.CaseAction) bool {
+	isFinal := func(a *words.CaseAction) bool {
+		return a.Form == hotline.KindFinal && a.Duty != nil && f.IsOver(a.About)
+	}
+	return isFinal(x) && isFinal(y) && slices.Equal(f.Find(x.About).To, f.Find(y.About).To)
 }
 
 // covers reports whether the draft with header h takes an action. An answer or a retraction does
