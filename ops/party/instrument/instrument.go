@@ -76,11 +76,15 @@ func Command(program, name, arguments string) string {
 // commands matches the commands that must choose among the conventions of a desk or a machine.
 // Those of the root key are missing, because they work on a party's folder, and so is console,
 // which shows all conventions.
-var commands = lazy.Regexp(`(` + endOfPath + `)?\b(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
+var commands = lazy.Regexp(`(` + atAnotherParty + `|` + endOfPath + `)?\b(hotline (ack|admit|adopt|ask|assess|backup|card|case|` +
 	`confirm|contacts|detect|documents|envelope|events|export|file|finding|inbox|inquire|ladder|line|lock|` +
 	`networks|node list|note|position|question|ready|recover finish|release|reply|resend|retract|retry|` +
 	`search|send|show|status|triage|warn|watch|withdraw)|` +
 	`hotlined (address|backup|check|import|keys|ready|recover|reload|restore|test-page))\b`)
+
+// atAnotherParty introduces, in a finding, a command for another party, which does not know our
+// names.
+const atAnotherParty = "they run "
 
 // endOfPath matches what comes before a folder named hotline, as in "--home .config/hotline watch".
 const endOfPath = `[/\\.-]`
