@@ -199,6 +199,10 @@ func (b *Book) Text(k Key, args ...string) string {
 	}
 }
 
+// copiedSlots lists the placeholders whose values a reader copies. A terminal copies an isolate with
+// the character before it, so a space stands between the two.
+var copiedSlots = []string{"command", "url", "user", "password"}
+
 func (b *Book) placeholderValue(name string, args []string) string {
 	for i := 0; i+1 < len(args); i += 2 {
 		if args[i] != name {
@@ -207,7 +211,11 @@ func (b *Book) placeholderValue(name string, args []string) string {
 		if slices.Contains(partySlots, name) {
 			return b.Isolate(b.Named(args[i+1]))
 		}
-		return b.Isolate(args[i+1])
+		value := b.Isolate(args[i+1])
+		if slices.Contains(copiedSlots, name) && value != args[i+1] {
+			return b.Isolate(" " + args[i+1] + " ")
+		}
+		return value
 	}
 	return "{" + name + "}"
 }

@@ -463,7 +463,8 @@ func TestEverySlotOfEveryTextIsFilled(t *testing.T) {
 			}
 			got := b.Text(k, args...)
 			for i := range slots {
-				if !strings.Contains(got, b.Isolate(fmt.Sprintf("value-%d", i))) {
+				value := fmt.Sprintf("value-%d", i)
+				if !strings.Contains(got, b.Isolate(value)) && !strings.Contains(got, b.Isolate(" "+value+" ")) {
 					t.Errorf("%s %s: value %d is missing in %q", l, k, i, got)
 				}
 			}
@@ -492,6 +493,18 @@ func TestValuesAreIsolated(t *testing.T) {
 	}
 	if got, want := Open(Arabic).Say("by", "time", "T"), "قبل \u2068T\u2069"; got != want {
 		t.Errorf("%+q, want %+q", got, want)
+	}
+}
+
+// Promise: no invisible mark touches what a reader copies from a terminal.
+func TestCopiedValuesStandFree(t *testing.T) {
+	b := Open(Arabic)
+	text := b.Text("terminal.console-login", "url", "L", "user", "U", "password", "P") +
+		b.Text("terminal.console-other-way", "command", "C")
+	for _, value := range []string{"L", "U", "P", "C"} {
+		if !strings.Contains(text, " "+value+" ") {
+			t.Errorf("%s in %+q", value, text)
+		}
 	}
 }
 

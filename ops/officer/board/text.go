@@ -224,7 +224,9 @@ func (w *Writer) matter(s *Situation, m *Matter) (p Part) {
 		case line.Answer != nil:
 			p.Notes = append(p.Notes, w.answer(s, m, line))
 		case line.Words != "":
-			p.Notes = append(p.Notes, Note{Text: line.Text, Quotes: []Quotation{{Words: line.Words}}})
+			if quotes := w.quote(s, Quote{line.Words, m.Label}); quotes != nil {
+				p.Notes = append(p.Notes, Note{Text: line.Text, Quotes: quotes})
+			}
 		case m.Count != nil: // each option has a line of its own, after the verdict
 			p.Notes = append(p.Notes, Note{Text: line.Text, IsBold: n == 0})
 		case last < 0 || n > 0 && m.Answers != nil:

@@ -78,6 +78,9 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 	if q.Validate() == nil {
 		m.addRemark("votes-needed", "option", q.Options[0], "need", strconv.Itoa(q.Share.Of(len(voters))),
 			"count", strconv.Itoa(len(voters)))
+		if 2*q.Share.Of(len(voters)) <= votes {
+			m.addRemark("tie-passes", "option", q.Options[0])
+		}
 	}
 	if len(to) <= hotline.MaxAddressees {
 		return nil

@@ -1,12 +1,15 @@
 package console
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -104,4 +107,55 @@ func TestCallDoesNotWaitForAStateThatHasLeft(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Promise: a further call proposes all whom the earlier one has called, and its review names a
+// state that is left with the earlier time.
+func TestFurtherCallGoesToAllWhoWereCalled(t *testing.T) {
+	quick.Omit(t, "runs a network")
+	t.Parallel()
+	memberRow{}.meet(t, func(m *meeting) {
+		s := m.desks["XA-A1"].refreshed().session()
+		ahead := words.Minute(s.Time() + 72*hour)
+		id := m.say("XA-A1", hotline.KindConsult, nil, "to=XB", "text=Meet.").ID.String()
+		m.say("XA-A1", hotline.KindConsult, nil, "to=XB", "to=XC", "text=Meet.", "case="+id, "proposed="+ahead)
+
+		f := form.Of(hotline.KindConsult)
+		for _, c := range []struct {
+			answers form.Answers
+			to      []hotline.Party
+			leftOut int
+		}{
+			{form.Answers{"re": {id}}, []hotline.Party{"XB", "XC"}, 0},
+			{form.Answers{"case": {id}}, []hotline.Party{"XB", "XC"}, 0},
+			{form.Answers{"case": {id}, "to": {"XB"}}, []hotline.Party{"XB"}, 1},
+		} {
+			c.answers["text"] = []string{"Meet later."}
+			m.must(f.Check("", c.answers))
+			message, err := s.Composer().Fill(m.Context(), f, "", c.answers)
+			m.must(err)
+			act, err := s.Prepare(m.Context(), f, "", c.answers)
+			m.must(err)
+			shown, err := act.Review(m.Context(), &words.Formatter{Book: codebook.Open(codebook.English)})
+			m.must(err)
+			said := shown.Texts("earlier-call")
+			if !slices.Equal(message.To, c.to) || len(said) != c.leftOut || len(said) > 0 && !strings.Contains(said[0], "XC") {
+				m.Errorf("%v: goes to %v, with the cautions %v", c.answers, message.To, said)
+			}
+		}
+		m.desks["XA-A1"].shows("/write/hotline/consult?about="+id, `value="XB" checked`, `value="XC" checked`)
+	})
+}
+
+// Promise: whoever reads of a call in a list or a report learns where to go.
+func TestPlaceOfConsultationsIsShown(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, false)
+	call := b.XA.By(b.XA.Header(hotline.KindConsult, b.Time(), hotlinetest.To("XB")),
+		&hotline.Consult{Subject: "Meet on Monday.", Means: "Geneva, room 4", Proposed: b.Time() + 72*hour}, "A1")
+	b.Group.Take(call)
+	b.catchUp()
+	for _, path := range []string{"/", "/shift", "/print/hotline", "/print/hotline/" + call.InCase().Key()} {
+		b.Until(path, "for consultations").Has("Geneva, room 4")
+	}
 }

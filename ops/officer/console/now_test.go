@@ -133,6 +133,7 @@ func TestConsoleByAddress(t *testing.T) {
 		want                          int
 	}{
 		{password, "", "", "", http.StatusOK},
+		{"\u2068" + password + "\u2069", "", "", "", http.StatusOK}, // as a terminal copies it
 		{"", "", "", "", http.StatusUnauthorized},
 		{"wrong", "events", "", "", http.StatusUnauthorized},
 		{"", "", "Cookie", "hotline=", http.StatusUnauthorized},

@@ -101,7 +101,7 @@ func TestPositionIsNotBackdated(t *testing.T) {
 	sheet := write().Lacks("will not be counted")
 	b.Pass(6 * time.Minute)
 	for range 2 {
-		b.Browser.Post(sheet.Link("/sheet/"), "passphrase", passphrase).Has("while you were reading")
+		b.Browser.Post(sheet.Link("/sheet/"), "passphrase", passphrase).Has("while you were reading").Lacks("will see this position")
 	}
 	if len(b.Group.Signed()) != 0 {
 		t.Error("the position was signed")

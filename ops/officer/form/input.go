@@ -224,6 +224,10 @@ func (f *Form) Check(subjectID string, a Answers) error {
 			return err
 		}
 	}
+	isInCase := a.Text(schema.Case)+a.Text(schema.Re) != ""
+	if f.Kind == hotline.KindConsult && isInCase && a.Text(schema.To) == "" {
+		return nil // package guide proposes the addressees, and Parse then checks all answers
+	}
 	return f.checkAnswers(subjectID, a)
 }
 

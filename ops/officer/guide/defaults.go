@@ -64,6 +64,11 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		AddInquiryDefaults(a, h, answers.Text(schema.Language))
 		addClassificationDefaults(a, h)
 	}
+	if g.Kind == hotline.KindConsult {
+		if to := s.addresseesOfFurtherCall(g); len(to) > 0 {
+			a[schema.To] = hotline.Strings(to)
+		}
+	}
 	if g.Kind == hotline.KindQuestion {
 		a[schema.Option] = prose.UsualOptions(form.CodebookFor(answers.Text(schema.Language)))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // This file says which requests of a case are still open.
@@ -48,4 +49,26 @@ func IsSuperseded(f *casefile.File, q *casefile.Request) bool {
 		isLater := cmp.Or(cmp.Compare(x.Signed(), q.Signed()), cmp.Compare(x.Index, q.Index)) > 0
 		return isLater && x.Kind == q.Kind && x.From == q.From && x.Asked == q.Asked && !x.Withdrawn()
 	})
+}
+
+// OurCalls returns our calls for consultations that stand, the oldest first. Each has a request for
+// every state that we have not called again since. c may be nil.
+func (c *Case) OurCalls() [][]*casefile.Request {
+	if c == nil {
+		return nil
+	}
+	standing := slices.DeleteFunc(slices.Clone(c.File.Requests()), func(q *casefile.Request) bool {
+		return q.Kind != hotline.KindConsult || q.From != c.Self || q.Withdrawn() || IsSuperseded(c.File, q)
+	})
+	return seq.Group(standing, func(q *casefile.Request) hotline.ID { return q.ID })
+}
+
+// LeftOutOf returns the states that keep one of [Case.OurCalls], if a further call replaces it for
+// the states in to. It returns nil if that call goes to none of its states, and so is another meeting.
+func LeftOutOf(call []*casefile.Request, to []hotline.Party) []hotline.Party {
+	called := seq.Map(call, func(q *casefile.Request) hotline.Party { return q.Asked })
+	if !seq.Overlap(called, to) {
+		return nil
+	}
+	return seq.Without(called, to...)
 }

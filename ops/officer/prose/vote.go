@@ -27,6 +27,9 @@ func Option(reader *codebook.Book, option string) string {
 // IsSameOption reports whether two texts are the same usual option, in any languages.
 func IsSameOption(a, b string) bool { return usualOption(a) >= 0 && usualOption(a) == usualOption(b) }
 
+// IsAbstention reports whether an option is the usual "Abstain", in any language.
+func IsAbstention(option string) bool { return IsSameOption(option, English("write.abstain")) }
+
 // usualOption returns the position of an option among the usual ones, or -1.
 func usualOption(option string) int {
 	isOption := func(usual string) bool { return strings.EqualFold(usual, option) }

@@ -216,6 +216,8 @@ func (p *page) saying(a act) *saying {
 			what = append(what, strings.NewReplacer(".\n", ". ", "\n", "; ").Replace(row.Value))
 		} else if row.Label == "proposed" {
 			what = append(what, row.Name+" "+row.Value)
+		} else if row.Label == "means" {
+			what = append(what, p.Text("console.business-place")+" "+words.Quote(p.Formatter, board.Shorten(row.Quote)))
 		} else if row.Label == "translation" && !stock {
 			x.Translation = words.IsolateAddresses(row.Name + ": " + strings.ReplaceAll(row.Value, "\n", " "))
 		}

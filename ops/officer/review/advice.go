@@ -56,6 +56,7 @@ func (x *adviser) advise() {
 		x.addAskedTwice()
 	}
 	x.addNoVote()
+	x.addEarlierCalls()
 	if down := seq.Without(h.To, seq.Without(h.To, x.Around.Down...)...); len(down) > 0 && rules.Delivered {
 		x.say(LineDown, "write.line-is-down", "parties", x.List(hotline.Strings(down)))
 	}
@@ -426,7 +427,7 @@ func (x *adviser) addNoVote() {
 	}
 	if !x.mayVote() {
 		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
-	} else if x.Around.Re != nil {
+	} else if x.Around.Re != nil && compose.CheckStillOpen(x.Message, x.signer.Time()) == nil { // or nobody will see it
 		if q, ok := x.Around.Re.Body.(*hotline.Question); ok && q.Closes <= x.signer.Time() {
 			x.say(NoVote, "write.vote-closed", "time", x.format.UTC(q.Closes))
 		}

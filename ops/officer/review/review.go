@@ -63,6 +63,7 @@ const (
 	AskedTwice     Code = "asked-twice"
 	FurtherOpen    Code = "further-open"
 	Overtaken      Code = "overtaken"
+	EarlierCall    Code = "earlier-call"
 	NoVote         Code = "no-vote"
 	LineDown       Code = "line-down"
 	SourcesMissing Code = "sources-missing"

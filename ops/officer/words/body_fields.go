@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/prose"
@@ -80,13 +81,30 @@ func (p *Fields) addStruct(v reflect.Value, language string) {
 		}
 		value := x.Interface()
 		if texts, ok := value.([]string); ok && name == "indicators" {
-			if texts = dropDuplicatesOfTyped(v, texts); len(texts) == 0 {
+			if texts = dropDuplicatesOfTyped(v, p.addUndatedNotes(texts)); len(texts) == 0 {
 				continue
 			}
 			value = texts
 		}
 		p.addValue(name, language, value)
 	}
+}
+
+// addUndatedNotes gives the notes on times that were not observed a row of their own, and returns
+// the other indicators. Its label lets a screen whose table marks those times fold it away.
+func (p *Fields) addUndatedNotes(indicators []string) (others []string) {
+	var notes []string
+	for _, text := range indicators {
+		if values.IsUndatedNote(text) {
+			notes = append(notes, prose.AsRead(p.Book, text))
+		} else {
+			others = append(others, text)
+		}
+	}
+	if notes != nil {
+		p.addQuote("undated", p.Label("notes"), strings.Join(notes, "\n"))
+	}
+	return others
 }
 
 func (p *Fields) addValue(name, language string, value any) {

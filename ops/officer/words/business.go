@@ -110,6 +110,9 @@ func (r *BusinessRow) Lines(p *Formatter) (lines []BusinessLine) {
 		if b.Proposed != 0 {
 			add(p.Text("console.business-proposed", "time", Minute(b.Proposed)))
 		}
+		if place := p.FirstWords(&hotline.Note{Text: b.Means}); place != "" {
+			lines = append(lines, BusinessLine{Text: p.Text("console.business-place"), Words: place})
+		}
 	case *hotline.Question:
 		if r.Count != nil {
 			return r.voteLines(p)

@@ -13,19 +13,24 @@ import (
 )
 
 // QuoteOption returns an option of a question in quotation marks, for use in a sentence of ours.
-// A usual one is translated. The asker wrote it, so it can neither begin a line nor end the
-// quotation.
+// A usual one is translated.
 func QuoteOption(p *Formatter, option string) string {
-	option = strings.Map(func(r rune) rune {
+	return Quote(p, prose.Option(p.Book, option))
+}
+
+// Quote returns a party's words in quotation marks, for use in a sentence of ours. They can neither
+// begin a line nor end the quotation.
+func Quote(p *Formatter, text string) string {
+	text = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Quotation_Mark, r) {
 			return '\''
 		}
 		return r
-	}, prose.OneLine(prose.Option(p.Book, option)))
+	}, prose.OneLine(text))
 	if l := p.Language(); l == codebook.English || l == codebook.Chinese {
-		return "“" + p.Isolate(option) + "”"
+		return "“" + p.Isolate(text) + "”"
 	}
-	return "«" + p.Isolate(option) + "»"
+	return "«" + p.Isolate(text) + "»"
 }
 
 var verdicts = map[casefile.VoteResult]string{
@@ -42,7 +47,31 @@ func VoteVerdict(p *Formatter, votes *hotline.Count, now hotline.Time) string {
 	if v.Result == casefile.VoteRetracted { // a count would pass for a result
 		return p.Say("vote-retracted", "party", p.PartyName(votes.From), "time", p.Clock(v.Retracted))
 	}
-	return p.Say(verdicts[v.Result], "count", voteSupport(p, votes))
+	verdict := verdicts[v.Result]
+	rival, lead := strongestRival(votes)
+	if v.Result == casefile.VoteReached && rival != "" && lead == 0 {
+		verdict = "verdict-tie"
+	} else if v.Result == casefile.VoteReached && lead > 0 {
+		verdict = "verdict-outvoted"
+	}
+	return p.Say(verdict, "count", voteSupport(p, votes), "option", QuoteOption(p, rival))
+}
+
+// strongestRival returns the option with the most votes among those that have at least as many as
+// the proposal, and how many more it has. It returns "" if there is none. A share of a half or less
+// can be reached all the same. An abstention is no rival.
+func strongestRival(votes *hotline.Count) (option string, lead int) {
+	counted := votes.Options
+	if votes.Partial && len(votes.Tallies) > 0 {
+		counted = votes.Tallies[0].Options
+	}
+	for n := 1; n < min(len(counted), len(votes.Options)); n++ {
+		text, more := votes.Options[n].Text, len(counted[n].Parties)-len(counted[0].Parties)
+		if more >= lead && !prose.IsAbstention(text) {
+			option, lead = text, more
+		}
+	}
+	return option, lead
 }
 
 // voteSupport says how many parties chose the proposal and how many are needed, or why we cannot

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 )
@@ -18,10 +19,25 @@ import (
 // addTraffic adds observations as a table with a line for each row.
 func (p *Fields) addTraffic(b hotline.Body) *Fields {
 	if lines := p.TrafficLines(history.TrafficOf(b)); len(lines) > 0 {
+		for _, n := range undatedRows(b) {
+			lines[n+1] += " (" + p.Say("row-undated") + ")" // the first line has the headings
+		}
 		p.addQuote("observations", p.Label("observations"), strings.Join(lines, "\n"))
 		p.Rows[len(p.Rows)-1].Summary = history.FloodSummary(p.Book, b)
 	}
 	return p
+}
+
+// undatedRows returns the positions of the rows whose time a body says was not observed.
+func undatedRows(b hotline.Body) (positions []int) {
+	var undated values.Undated
+	history.ReadUndated(&undated, b)
+	for n, row := range history.TrafficOf(b).Rows {
+		if undated.Has(row) {
+			positions = append(positions, n)
+		}
+	}
+	return positions
 }
 
 // TrafficLines returns observations as an aligned table, without isolates. The addresses come
@@ -123,8 +139,20 @@ type TrafficCells struct {
 	Source, Target string
 	Protocol       string
 	Count          uint64
+	Undated        bool // Seen is only the time of detection
 	Wrong          bool // a correction has taken back one of its ends
 	WrongSource    bool // that end is the source
+}
+
+// TrafficTableOf is [NewTrafficTable] for a body, whose notes say which times were not observed.
+func TrafficTableOf(b hotline.Body, limit int, now hotline.Time) TrafficTable {
+	table := NewTrafficTable(history.TrafficOf(b), limit, now)
+	for _, n := range undatedRows(b) {
+		if n < len(table.Rows) {
+			table.Rows[n].Undated = true
+		}
+	}
+	return table
 }
 
 // NewTrafficTable lays out at most limit observations, as seen at the time now.

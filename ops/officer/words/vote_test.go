@@ -40,3 +40,26 @@ func TestLargeVoteNamesEachStateOnce(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a share that is reached does not hide that another option has as many votes, or more.
+func TestVerdictTellsOfATie(t *testing.T) {
+	p := &words.Formatter{Book: codebook.Open(codebook.English)}
+	for _, c := range []struct {
+		other   string
+		against []hotline.Party
+		verdict string
+	}{
+		{"Do not block", nil, "verdict-reached"},
+		{"Do not block", []hotline.Party{"XB"}, "verdict-tie"},
+		{"Do not block", []hotline.Party{"XB", "XC"}, "verdict-outvoted"},
+		{"Abstain", []hotline.Party{"XB"}, "verdict-reached"},
+	} {
+		votes := &hotline.Count{From: "XA", Closes: 1, Parties: 3, Needed: 1, For: 1,
+			Options:   []hotline.OptionCount{{Text: "Block", Parties: []hotline.Party{"XA"}}, {Text: c.other, Parties: c.against}},
+			Positions: []hotline.Stand{{Party: "XA", State: hotline.StandCounted, Position: &hotline.Position{Choice: 1}}}}
+		want, _, _ := strings.Cut(p.Say(c.verdict), "{")
+		if got := words.VoteVerdict(p, votes, 2); !strings.HasPrefix(got, want) {
+			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}

@@ -125,7 +125,7 @@ func printConsoleAccess(a *cli.App, c *console.Console) (pathOrURL string, err e
 	}
 	address, user, password := c.Login()
 	return address, a.PrintJSONOrTextf(map[string]string{"address": address, "user": user, "password": password},
-		"%s\n", b.Text("terminal.console-login", "address", address, "user", user, "password", password))
+		"%s\n", b.Text("terminal.console-login", "url", address, "user", user, "password", password))
 }
 
 // printAndRingBell prints line with the time, unless line is empty, and rings the terminal's bell.

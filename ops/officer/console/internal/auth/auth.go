@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/flood"
 )
 
@@ -77,7 +78,7 @@ func NewWithPassword(listenPort int, translationsFor func(*http.Request) *codebo
 func (d *Authenticator) isAuthenticated(r *http.Request) bool {
 	if d.Password != "" {
 		_, password, _ := r.BasicAuth()
-		return secretsEqual(strings.ToUpper(strings.TrimSpace(password)), d.Password)
+		return secretsEqual(strings.ToUpper(strict.Plain(password)), d.Password)
 	}
 	cookie, err := r.Cookie(cookieName)
 	return err == nil && secretsEqual(cookie.Value, d.cookie)

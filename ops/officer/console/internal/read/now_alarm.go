@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/console/internal/web"
@@ -212,6 +213,12 @@ func (c *alarmCard) addFacts(r *web.Request) {
 		c.Advice = r.Formatter().TranslateCodes("advice", f.Advice)
 		c.Taken = r.Formatter().TranslateCodes("taken", f.Taken)
 		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
+		for _, text := range all {
+			if values.IsRowNote(text) && !values.IsUndatedNote(text) { // the table marks such rows
+				c.Remarks = append(c.Remarks, prose.AsRead(r.Book, text))
+			}
+		}
+		all = slices.DeleteFunc(all, values.IsRowNote)
 		for _, text := range all[:min(len(all), maxAddresses)] {
 			c.Addresses = append(c.Addresses, markedValue{Text: text, Wrong: slices.Contains(c.Wrong, text)})
 		}
@@ -226,7 +233,7 @@ func (c *alarmCard) addFacts(r *web.Request) {
 }
 
 func (c *alarmCard) addTraffic(r *web.Request, rows int) {
-	c.Traffic = web.StrikeWrong(words.NewTrafficTable(history.TrafficOf(c.Body), rows, r.Site.GroupTime()), c.Wrong)
+	c.Traffic = web.StrikeWrong(words.TrafficTableOf(c.Body, rows, r.Site.GroupTime()), c.Wrong)
 	if c.Wrong == nil { // struck rows stay in sight
 		c.Traffic.Summary = history.FloodSummary(r.Book, c.Body)
 	}

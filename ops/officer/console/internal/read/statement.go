@@ -85,15 +85,14 @@ func (f *statementPage) HasContent() bool {
 // technicalLabels names the rows that only an auditor or a technician needs. Rows without a label
 // are the stages of the addressees.
 var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessment", "signatures", "here", "tender",
-	"receipt", "handed", "brought", "way", "observations", "detected", "adopted", "assessed"}
+	"receipt", "handed", "brought", "way", "observations", "undated", "detected", "adopted", "assessed"}
 
 var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "issued", "tlp", "acknowledged"}
 
 // buildResponse lays out a statement and its rows, and returns the page.
 func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body hotline.Body) *web.Response {
 	f.Headline = r.Formatter().Headline(f.Letter.Header, body, i.Party())
-	t := history.TrafficOf(body)
-	f.Traffic = web.StrikeWrong(words.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
+	f.Traffic = web.StrikeWrong(words.TrafficTableOf(body, len(history.TrafficOf(body).Rows), i.Time()), f.Wrong)
 	f.IsList = history.IsSourceList(f.Letter.Header, body)
 	for _, row := range f.Letter.Fields {
 		switch {

@@ -164,7 +164,7 @@ type deliveryTick struct{ Sign, Text, Class string }
 // and the case's card "What was seen" already show most of them.
 var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
 	"severity", "ticket", "indicators", "typed_indicators", "networks", "observations", "advice", "taken", "hit",
-	"pass-on", prose.AttendanceField, "selection"}
+	"undated", "pass-on", prose.AttendanceField, "selection"}
 
 // newThread lays out a conversation for the page at path. No message repeats the page's title.
 func newThread(r *web.Request, i *session.Session, c *words.Conversation, path, title string) *thread {

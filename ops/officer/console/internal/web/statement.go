@@ -48,7 +48,8 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 			x.Meaning = append(x.Meaning, row.Value)
 		case row.Label == "root-key":
 			x.Notes = append(x.Notes, row.Value)
-		case slices.Contains(protocolLabels, row.Label), row.Neutral, row.Label == "observations" && !split:
+		case slices.Contains(protocolLabels, row.Label), row.Neutral,
+			(row.Label == "observations" || row.Label == "undated") && !split:
 			x.Protocol = append(x.Protocol, row)
 		case row.Label == "acknowledge":
 			// This row shows a terminal command, which is of no use in a browser.

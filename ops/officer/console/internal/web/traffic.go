@@ -13,8 +13,7 @@ import (
 
 // NewTrafficTable lays out all observations of a body. It folds the sample of a flood.
 func (r *Request) NewTrafficTable(b *codebook.Book, body hotline.Body) words.TrafficTable {
-	traffic := history.TrafficOf(body)
-	t := words.NewTrafficTable(traffic, len(traffic.Rows), r.Now())
+	t := words.TrafficTableOf(body, len(history.TrafficOf(body).Rows), r.Now())
 	t.Summary = history.FloodSummary(b, body)
 	return t
 }

@@ -14,7 +14,6 @@ import (
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/guide"
-	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 )
@@ -242,7 +241,7 @@ func (d *formPage) addPreview(r *request, i *session.Session, answers form.Answe
 	}
 	rows := u.AddRows(web.NewLocalTimeFields(r.Site.Book(d.Preview.Language)), i.Documents).Rows
 	if d.Paste != nil && !d.Paste.showsRows() {
-		d.Traffic = words.NewTrafficTable(history.TrafficOf(u.Body), hotline.MaxTrafficRows, r.Now())
+		d.Traffic = words.TrafficTableOf(u.Body, hotline.MaxTrafficRows, r.Now())
 	}
 	return r.renderPreview(&d.commonFormData, &u.Whole().Header, u.Body, rows)
 }

@@ -37,7 +37,7 @@ type savedForm struct {
 }
 
 func (r *request) newCommonFormData(u *session.UnsentForm) commonFormData {
-	saved := savedForm{Path: u.URL(), Time: web.LocalTime(u.At, r.Site.GroupTime()), Status: u.Status(),
+	saved := savedForm{Path: u.URL(), Time: web.UTCTime(u.At, r.Site.GroupTime()) + " UTC", Status: u.Status(),
 		Stored:   r.Site.Unsent.FindSavedVersion(u) != nil,
 		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.Now()-u.At > session.AbandonedAfter)}
 	return commonFormData{Unsent: u, Saved: saved,
