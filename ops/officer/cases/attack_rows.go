@@ -15,7 +15,8 @@ import (
 
 // attackRows returns one row for each attack in some cases, the gravest first and the ended ones
 // last. owed holds the open duties by case, and owedIsCut says that it lacks some.
-func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.CaseID][]desk.DutyView, owedIsCut bool) (rows []board.AttackRow) {
+func attackRows(read []*history.Case, v casefile.Viewpoint, ours history.Territory, owed map[hotline.CaseID][]desk.DutyView,
+	owedIsCut bool) (rows []board.AttackRow) {
 	var files []*casefile.File
 	for _, c := range read {
 		files = append(files, c.File)
@@ -23,9 +24,10 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 	links := casefile.Link(files, v.Self)
 	for _, c := range read {
 		v.Linked = links[c.File]
-		attacks, said := c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil), history.LastAnswers(c.File, v.Self)
+		attacks, said := ours.Attacks(c.File, v, owedIsCut || owed[c.ID] != nil), history.LastAnswers(c.File, v.Self)
 		for _, alike := range groupAlike(attacks) {
 			row := newAttackRow(c, v, owed[c.ID], alike)
+			row.Steps = ours.OwnSteps(c.File, v, row.Steps)
 			addAnswers(&row, said, attacks, v.Self)
 			rows = append(rows, row)
 		}

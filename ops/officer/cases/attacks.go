@@ -102,7 +102,7 @@ func (s *Reader) stillUnread(unlisted int, listed []hotline.CaseID, read []*hist
 
 // rowsOf returns the rows of all attacks in some cases, ended ones too.
 func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []board.AttackRow {
-	rows := attackRows(read, s.Viewpoint(), dutiesByCase(status.Duties), status.MoreDuties > 0)
+	rows := attackRows(read, s.Viewpoint(), s.Territory(), dutiesByCase(status.Duties), status.MoreDuties > 0)
 	for n := range rows {
 		rows[n].Uncarried = courier.Uncarried(&s.Profile, &rows[n].CaseSummary)
 	}

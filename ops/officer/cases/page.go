@@ -262,9 +262,9 @@ func (s *Reader) addNextActions(c *board.Case, past *history.Case, all []*words.
 	}
 	v := s.Viewpoint()
 	v.Linked = c.Trail
-	c.Attacks = c.File.AttacksFor(v, len(c.Owed) > 0 || c.MoreDuties > 0) // now with the trail
+	c.Attacks = s.Territory().Attacks(c.File, v, len(c.Owed) > 0 || c.MoreDuties > 0) // now with the trail
 	c.Movers, c.Move = nextMove(c, v)
-	for _, x := range past.File.AllSteps(v) {
+	for _, x := range s.Territory().OwnSteps(past.File, v, past.File.AllSteps(v)) {
 		switch {
 		case x.Idle:
 		case x.Form == 0:

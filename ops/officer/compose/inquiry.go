@@ -350,6 +350,7 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 		all = MergeSamples(all, theirs)
 		history.ReadUndated(&m.undated, e.Body)
 	}
+	all = s.addSourcesOfOurOwn(m, all)
 	if since > 0 { // If not all rounds fit, the oldest rows are cut.
 		all.Rows = slices.SortedStableFunc(slices.Values(all.Rows), func(a, b hotline.TrafficRow) int {
 			return cmp.Compare(max(b.First, b.Last), max(a.First, a.Last))
@@ -360,6 +361,38 @@ func (s *Composer) passRowsOn(m *Message, since uint64) error {
 		m.addRemark("onward-sample", "count", strconv.FormatUint(omitted, 10))
 	}
 	return s.setTraffic(m, all, m.To, nil)
+}
+
+// addSourcesOfOurOwn adds to the rows of a forwarded request those sources of the attack that only
+// we have listed, as after a correction of our warning. Their targets are the victim's, and stay
+// out. So does a source under a stricter label than the request has, which a remark then names.
+func (s *Composer) addSourcesOfOurOwn(m *Message, t hotline.Traffic) hotline.Traffic {
+	if m.Kind != hotline.KindInquiry || !slices.Contains(m.Requests, hotline.RequestStop) {
+		return t
+	}
+	f := s.From.Earlier.File
+	hasSource := func(source string) bool {
+		return slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool { return row.Source == source })
+	}
+
+	var strict []string
+	for _, x := range f.Between(s.From.Onward.From, s.Party()).Lists {
+		if x.From != s.Party() || x.Body == nil {
+			continue
+		}
+		wrong, label := f.WrongIn(x), cmp.Or(x.TLP, hotline.TLPAmber)
+		for _, row := range history.TrafficOf(x.Body).WithoutTargets().Rows {
+			switch {
+			case row.Source == "" || hasSource(row.Source) || slices.Contains(wrong, row.Source):
+			case label.MayPassOn() && label >= cmp.Or(m.TLP, hotline.TLPAmber):
+				t.Rows = append(slices.Clip(t.Rows), row)
+			default:
+				strict = append(strict, row.Source)
+			}
+		}
+	}
+	m.addListRemark("onward-ours", slices.DeleteFunc(strict, hasSource))
+	return t
 }
 
 // takenBackIn returns the values in a statement that are no longer blamed.

@@ -34,7 +34,7 @@ func deskLines(writer, reader *codebook.Book) (list []deskLine) {
 	}
 	inEnglish := []codebook.Key{"write.wrongly-lists", "write.asks-permission", "write.passes-back", "write.flood-list",
 		"write.lists-again", "write.restatement", "console.word-warns", "console.word-source", "console.word-leads-to",
-		prose.NotAllFit, prose.LineTest, prose.OtherTime}
+		prose.NotAllFit, prose.LineTest, prose.OtherTime, "write.passes-part"}
 	for _, k := range append(append(inEnglish, prose.Attendances...), prose.Phrases...) {
 		list = append(list, deskLine{text(codebook.Open(codebook.English), k), text(reader, k)})
 	}

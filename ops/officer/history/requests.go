@@ -54,12 +54,22 @@ func progressOf(q *casefile.Request) ReplyState {
 }
 
 // ProposedReply returns the outcomes for the reply that a step asks for: those that we have given
-// so far, or those to pass back.
+// so far, or those to pass back. If [Territory.OwnStep] has kept the turn with us, the request to
+// stop stays open.
 func ProposedReply(s *casefile.Step) *ReplyState {
-	if s.Do != casefile.PassBack {
+	reply := ResultOfTrail(s.Received, s.Further)
+	if reply == nil {
 		return new(progressOf(s.Received))
 	}
-	return ResultOfTrail(s.Received, s.Further)
+	if s.Do != casefile.PassBack {
+		reply.Final = false
+		for n, o := range reply.Outcomes {
+			if o.Request == hotline.RequestStop {
+				reply.Outcomes[n].Result = 0
+			}
+		}
+	}
+	return reply
 }
 
 // ResultOfTrail returns the outcomes of a received request, given the answers to the requests that

@@ -23,7 +23,7 @@ var written = append([]codebook.Key{"write.seen-question", "write.seen-some", "w
 	"write.adds-traffic", "write.passes-sources", "write.final-words", "write.refused-by", "write.asks-permission",
 	"write.disowned-further", "write.passes-back", "console.word-leads-to", "write.reason-not-passed",
 	"write.not-found-further", "write.flood-forged", "write.flood-sample", "write.flood-list",
-	"write.lists-again", "write.replaces-ours", "write.onward-goes-on", "write.warn-rows-unread"},
+	"write.lists-again", "write.replaces-ours", "write.onward-goes-on", "write.warn-rows-unread", "write.passes-part"},
 	seq.Map(slices.Collect(maps.Values(wordCodes)), WordCode.key)...)
 
 // LineTest is the text of a test of the line. It is signed in English.

@@ -94,8 +94,10 @@ func WordsBeyondCodes(x *casefile.Statement, text, language string) string {
 }
 
 // PassedBack returns the text with which a state in the middle of a trail tells the victim what a
-// further state has said. It is English, in lines that the victim's desk can translate.
-func PassedBack(s *casefile.Step) string {
+// further state has said. It is English, in lines that the victim's desk can translate. isPart
+// is set if that state's word does not cover all sources. The text then lacks the phrase by which
+// the victim's desk shows the attack as stopped.
+func PassedBack(s *casefile.Step, isPart bool) string {
 	lines := []string{English("write.passes-back", "party", string(s.Party))}
 	w := s.Untold.Word
 	if w.Means != 0 && w.Answer != casefile.SaidStopped {
@@ -108,7 +110,10 @@ func PassedBack(s *casefile.Step) string {
 		result, _ := q.Result(hotline.RequestStop)
 		return result == hotline.ResultDone
 	}
-	if w.Answer == casefile.SaidStopped || slices.ContainsFunc(s.Further, isDone) {
+	switch isStopped := w.Answer == casefile.SaidStopped || slices.ContainsFunc(s.Further, isDone); {
+	case isStopped && isPart:
+		lines = append(lines, English("write.passes-part"))
+	case isStopped:
 		lines = append(lines, casefile.PhraseStopped)
 	}
 	if s.Untold.LifeAtRisk {

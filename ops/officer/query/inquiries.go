@@ -58,12 +58,15 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *histor
 			return nil, nil, err
 		}
 	}
-	step := q.Case.File.Next(v, q.ID)
+	step := s.Territory().OwnStep(q.Case.File, v, q.Case.File.Next(v, q.ID))
 	if step == nil || step.Form != hotline.KindReply {
 		return step, nil, nil
 	}
 	return step, history.ProposedReply(step), nil
 }
+
+// Territory returns our own networks.
+func (s *Log) Territory() history.Territory { return s.OurNetworks() }
 
 // FurtherCases returns the cases that we opened by forwarding an inquiry from one of the given
 // cases, the newest first.

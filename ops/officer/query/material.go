@@ -100,10 +100,7 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 		}
 	}
 	if err == nil && f.Kind == hotline.KindReply && len(from.Subject.Statement.Header.Requests) > 0 {
-		var isDue bool
-		if from.PassBack, isDue, err = s.resultToPassBack(ctx, from.Subject.ID); !isDue {
-			from.PassBack = nil // a form proposes no result that is outdated, or already passed back
-		}
+		_, from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
 	}
 	if err != nil {
 		return from, err
@@ -299,18 +296,19 @@ func (s *Gatherer) addRepeatedRequest(ctx context.Context, from *history.Materia
 }
 
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
-// back, and whether that reply is one of our next steps. The reply is nil if we have not forwarded
-// the inquiry, or a statement on the way cannot be read.
-func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *history.ReplyState, isDue bool, err error) {
+// back. It is nil if we have not forwarded the inquiry, or a statement on the way cannot be read.
+// proposed is what a form may propose of it: no result that is outdated or already passed back, and
+// none for sources that are left to us.
+func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply, proposed *history.ReplyState, err error) {
 	v := s.Viewpoint()
 	received, err := s.ReadInquiry(ctx, id)
 	if err == nil {
 		v.Linked, err = furtherFiles(ctx, s.Log, received.Case)
 	}
 	if fault.IsSingleStatementError(err) {
-		return nil, false, nil
+		return nil, nil, nil
 	} else if err != nil {
-		return nil, false, err
+		return nil, nil, err
 	}
 	f := received.Case.File
 	for _, q := range f.RequestsOf(id, v.Self) {
@@ -318,9 +316,12 @@ func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (reply *
 			reply = history.ResultOfTrail(q, q.Forwarded(v))
 		}
 	}
-	return reply, slices.ContainsFunc(f.AllSteps(v), func(step casefile.Step) bool {
-		return step.Do == casefile.PassBack && step.Form == hotline.KindReply && step.About.ID == id
-	}), nil
+	for _, step := range f.AllSteps(v) {
+		if step.Do == casefile.PassBack && step.Form == hotline.KindReply && step.About.ID == id {
+			proposed = history.ProposedReply(s.Territory().OwnStep(f, v, &step))
+		}
+	}
+	return reply, proposed, nil
 }
 
 // LinkedHistories returns the cases that an inquiry ties to c. What cannot be read is marked

@@ -70,6 +70,7 @@ func (x *adviser) advise() {
 	x.addSealedWord()
 	x.addEndOfLostCase()
 	x.addFurtherOpen()
+	x.addLeftToUs()
 	x.addWakesNobody()
 	x.addAnnounced()
 	x.list = append(x.list, OfOtherCases(x.format, x.Around.OtherCases, x.label())...)
@@ -471,7 +472,7 @@ var remarkCodes = map[string]Code{
 	"adopted-status": Marking, "rows-keep-label": Marking,
 	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
 	"onward-wrong": LeftOut, "onward-sample": LeftOut, "rows-stricter": LeftOut, "onward-again": AskedTwice,
-	"retraction-waits": Retracts, "all-but": LeftOut,
+	"retraction-waits": Retracts, "all-but": LeftOut, "onward-ours": LeftOut,
 }
 
 // endsHints holds, for each remark that doubts a row, the options that settle it.

@@ -118,12 +118,7 @@ func (x *adviser) addFurtherOpen() {
 	if known == nil || !ours.SaysStopped() {
 		return
 	}
-	v := x.signer.Viewpoint()
-	v.Linked = seq.Map(known.Trail()[1:], func(c *history.Case) *casefile.File { return c.File })
-	for _, a := range known.Case.File.AttacksFor(v, true) {
-		if !a.GoesOn() || !slices.Contains(ours.To, a.Victim) {
-			continue
-		}
+	for _, a := range x.attacksOnReaders(known) {
 		for n, cases := range seq.Group(a.Further, func(b casefile.Attack) hotline.Party { return b.Other }) {
 			further := cases[0] // the newest with that state
 			hasStopped := further.Answer == casefile.SaidStopped && !further.Disputed
@@ -134,4 +129,39 @@ func (x *adviser) addFurtherOpen() {
 			}
 		}
 	}
+}
+
+// addLeftToUs applies when we answer a request to stop after a further state has answered us. It
+// names the sources for which that state cannot speak, although our answer does.
+func (x *adviser) addLeftToUs() {
+	known := compose.KnownOf(x.Message)
+	ours := casefile.Of(&hotline.Statement{Header: x.Header}, 0, x.Body)
+	settlesStop := slices.ContainsFunc(ours.Outcomes, func(o hotline.Outcome) bool {
+		return o.Request == hotline.RequestStop && (o.Result != hotline.ResultLeadsOn || x.Header.Disposition.Concludes())
+	})
+	if known == nil || !settlesStop && !ours.SaysStopped() {
+		return
+	}
+
+	for _, a := range x.attacksOnReaders(known) {
+		n := slices.IndexFunc(a.Further, func(b casefile.Attack) bool { return b.Reply != nil })
+		left := history.Territory(x.signer.OurNetworks()).LeftBeside(known.Case.File, &a)
+		if n < 0 || left == nil {
+			continue
+		}
+		x.drawOn(a.Further[n].Reply.TLP)
+		for _, source := range left {
+			x.drawOn(known.LabelOf(source))
+		}
+		x.say(FurtherAnswers, "write.check-left-to-us", "party", string(a.Further[n].Other), "list", quoteSome(left))
+	}
+}
+
+// attacksOnReaders returns the attacks on the addressees that go on, each with its further states.
+func (x *adviser) attacksOnReaders(known *history.Known) []casefile.Attack {
+	v := x.signer.Viewpoint()
+	v.Linked = seq.Map(known.Trail()[1:], func(c *history.Case) *casefile.File { return c.File })
+	return slices.DeleteFunc(known.Case.File.AttacksFor(v, true), func(a casefile.Attack) bool {
+		return !a.GoesOn() || !slices.Contains(x.Header.To, a.Victim)
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
@@ -37,7 +38,7 @@ func (r *request) preparePassing(i *session.Session, where form.Answers) ([]*new
 	case step.Do == casefile.AskPermission:
 		return r.prepareWord(i, hotline.KindText, withEnglishText(a, prose.English("write.asks-permission")), 0)
 	case step.Do == casefile.PassBack:
-		return r.prepareForVictim(i, step, a)
+		return r.prepareForVictim(i, step, a, leavesSourcesToUs(i, c, step))
 	case step.Form == hotline.KindInquiry:
 		return r.prepareRequest(i, a)
 	}
@@ -46,6 +47,13 @@ func (r *request) preparePassing(i *session.Session, where form.Answers) ([]*new
 		return r.addRequestUnlessDrafted(i, s, where)
 	}
 	return s, err
+}
+
+// leavesSourcesToUs reports whether the attack of a step has sources that no further state covers.
+func leavesSourcesToUs(i *session.Session, c *board.Case, step *casefile.Step) bool {
+	return slices.ContainsFunc(c.Attacks, func(a casefile.Attack) bool {
+		return a.Victim == step.Addressee() && i.Reader().Territory().LeftBeside(c.File, &a) != nil
+	})
 }
 
 // prepareForFurtherState prepares the message that tells a further state what the victim has said:
@@ -75,7 +83,7 @@ func (r *request) prepareForFurtherState(i *session.Session, step *casefile.Step
 // for news that is no outcome of a request, and for outcomes that come after our last reply. New
 // traffic is sent as observations, so that the victim's desk drops our earlier answer. Their target
 // addresses are in our networks, so we leave them out.
-func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a form.Answers) ([]*newStatement, error) {
+func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a form.Answers, isPart bool) ([]*newStatement, error) {
 	kind, word := hotline.KindText, step.Untold.Word
 	isTraffic := word.Means == casefile.NamesSource || word.Means == casefile.NamesTraffic
 	if isTraffic && i.MaySignKind(hotline.KindInformation) {
@@ -84,5 +92,5 @@ func (r *request) prepareForVictim(i *session.Session, step *casefile.Step, a fo
 			a[schema.Observation] = append(a[schema.Observation], row.String())
 		}
 	}
-	return r.prepareWord(i, kind, withEnglishText(a, prose.PassedBack(step)), step.Untold.Label)
+	return r.prepareWord(i, kind, withEnglishText(a, prose.PassedBack(step, isPart)), step.Untold.Label)
 }
