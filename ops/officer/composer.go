@@ -188,7 +188,7 @@ func (s *Composer) check(ctx context.Context, m *compose.Message) (*review.Check
 		return nil, err
 	}
 	var drafts []history.Draft
-	if form.IsFollowUp(m.Kind) && m.Case != nil {
+	if form.IsFollowUp(m.Kind) && m.Case != nil || form.IsAnswer(m.Kind) && m.Cosigner != nil {
 		drafts, _ = s.query.Drafts(ctx) // only for a caution: the release checks the list
 	}
 	if err := s.compose(history.Material{}).Withhold(m); err != nil {

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/review"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -252,7 +253,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *board.Agenda, items map[hotli
 			}
 			replaced[duty.DutyView] = true
 		}
-		t.Outdated = s.isOutdated(ctx, d, list, cases)
+		t.Outdated = s.isOutdated(ctx, d, list, cases, t.Deadline != 0)
 		to := &a.Waits
 		switch {
 		case d.Next() == s.Self.Key.ID() && t.BlockedBy == "":
@@ -326,18 +327,22 @@ func (s *Reader) lostAuthor(h *hotline.Header, it *desk.Item) string {
 // maxAgendaCases limits the cases that one call of Agenda fetches for drafts, and for corrections.
 const maxAgendaCases = 2
 
-// isOutdated reports whether a drafted follow-up can no longer be released. cases holds those that
-// were fetched. In doubt the answer is no, since the release checks again.
-func (s *Reader) isOutdated(ctx context.Context, d *history.Draft, all []history.Draft, cases map[hotline.CaseID]*history.Case) bool {
+// isOutdated reports whether a drafted follow-up or answer can no longer be released. cases holds
+// those that were fetched. An answer that meets a duty is still owed, so its case is not fetched.
+// In doubt the result is no, since the release checks again.
+func (s *Reader) isOutdated(ctx context.Context, d *history.Draft, all []history.Draft, cases map[hotline.CaseID]*history.Case,
+	meetsDuty bool) bool {
 	d = compose.WholeAct(d, all)
 	h := &d.Statement.Header
-	if !form.IsFollowUp(h.Kind) || h.Case == nil {
+	mayBeOutdated := form.IsFollowUp(h.Kind) || form.IsAnswer(h.Kind) && !meetsDuty
+	if !mayBeOutdated || h.Case == nil {
 		return false
 	}
 	if _, tried := cases[*h.Case]; !tried && len(cases) < maxAgendaCases {
 		cases[*h.Case], _ = s.History(ctx, *h.Case)
 	}
-	return cases[*h.Case] != nil && compose.CheckUpToDate(cases[*h.Case], d) != nil
+	c := cases[*h.Case]
+	return c != nil && (compose.CheckUpToDate(c, d) != nil || review.CheckDraftIsOwed(c, d) != nil)
 }
 
 // wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty. several

@@ -309,6 +309,11 @@ type Choice struct {
 // Everybody is the answer to the questions "to" and "notify" that names every other party.
 const Everybody = "all"
 
+// IsAnswer reports whether a kind answers a request, which takes only one last answer.
+func IsAnswer(k hotline.Kind) bool {
+	return k == hotline.KindReply || k == hotline.KindAssistanceResponse
+}
+
 // IsFollowUp reports whether a kind is one of the reports that follow an alert.
 func IsFollowUp(k hotline.Kind) bool { return casefile.IsReport(k) && !casefile.IsAlert(k) }
 

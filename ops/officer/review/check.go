@@ -27,6 +27,7 @@ type Check struct {
 	elsewhere   []*history.Entry     // our statements that go on naming what it takes back
 	lost        []hotline.TrafficRow // whose targets it takes back with their wrong sources
 	waiting     []hotline.ID         // drafted reports that a new one does not build on
+	answers     []hotline.ID         // drafted answers to the same request
 	withheld    []compose.Withholding
 	missing     []compose.Withholding // withheld, as far as a releaser can tell
 	refusal     error                 // why a draft cannot be released
@@ -82,6 +83,9 @@ func (c *Check) addTo(all *cautions) {
 		text := all.Text("write.check-waiting", "id", id.Short())
 		return cautionAbout{Caution: Caution{Code: DraftWaits, Text: text}, id: id.Short()}
 	}))
+	for _, id := range c.answers {
+		all.say(DraftWaits, "write.check-answer-waits", "id", id.Short())
+	}
 	c.addValues(all)
 	all.drawOn(c.found.Label)
 	all.drawOn(c.found.PassedBack)
@@ -239,12 +243,13 @@ func quoteSome(values []string) string {
 // follow-up.
 func OfMessage(m *compose.Message, drafts []history.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
-	if err := cmp.Or(checkStatus(known.Case, m), checkAnswerIsOwed(known.Case, m), checkSubjectStands(known.Case, m)); err != nil {
+	if err := cmp.Or(checkStatus(known.Case, m), checkAnswerIsOwed(known.Case, m.Kind, m.Re), checkSubjectStands(known.Case, m)); err != nil {
 		return nil, err
 	}
 	c := &Check{isDetection: m.Kind == hotline.KindDetection, label: m.TLP, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
 		retracts: slices.Concat(x.Retract, x.Lists), takesAlong: compose.RetractedWith(m), relists: len(x.Relist) > 0,
 		listsAgain: compose.UnsaidBy(m) != nil, withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
+	c.answers = waitingAnswers(m, drafts)
 	c.wrong, c.earlier, c.partsLeaveAs = compose.WrongOf(m), len(x.Earlier) > 0, x.UrgencyBeyond(m.Precedence)
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
@@ -265,7 +270,8 @@ func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Bo
 // is out of date it returns an error, and a Check that says so.
 func OfDraft(s *compose.Composer, m *compose.Message, d *history.Draft, drafts []history.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
-	if err := cmp.Or(compose.CheckTurn(known.Case, d, drafts), compose.CheckListIsWanted(known.Case, d)); err != nil {
+	if err := cmp.Or(compose.CheckTurn(known.Case, d, drafts), compose.CheckListIsWanted(known.Case, d),
+		CheckDraftIsOwed(known.Case, d)); err != nil {
 		return Refused(err), err
 	}
 	if err := s.VerifyCorrection(m, d); err != nil {
@@ -347,15 +353,15 @@ func checkSubjectStands(c *history.Case, m *compose.Message) error {
 }
 
 // checkAnswerIsOwed refuses an answer to a request that is retracted or has its final answer.
-func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
-	if m.Kind != hotline.KindReply && m.Kind != hotline.KindAssistanceResponse || m.Re == nil {
+func checkAnswerIsOwed(c *history.Case, k hotline.Kind, re *hotline.ID) error {
+	if !form.IsAnswer(k) || re == nil {
 		return nil
 	}
-	asked := c.File.RequestsOf(*m.Re, c.Self)
+	asked := c.File.RequestsOf(*re, c.Self)
 	if len(asked) == 0 || asked[0].From == c.Self {
 		return nil
 	}
-	switch request, id := asked[0], m.Re.Short(); {
+	switch request, id := asked[0], re.Short(); {
 	case request.Withdrawn():
 		return fault.Say(hotline.CodeNotOwed, "hotline send text says it in your words", "request-retracted",
 			"party", request.From, "id", id)
@@ -367,11 +373,29 @@ func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
 	return nil
 }
 
+// CheckDraftIsOwed refuses a drafted answer whose request was retracted or answered meanwhile.
+func CheckDraftIsOwed(c *history.Case, d *history.Draft) error {
+	if c.Find(d.Statement.ID) != nil {
+		return nil // it has left, and may itself be the last answer
+	}
+	return checkAnswerIsOwed(c, d.Statement.Header.Kind, d.Statement.Header.Re)
+}
+
+// waitingAnswers returns the drafts that answer the same request as m.
+func waitingAnswers(m *compose.Message, drafts []history.Draft) (ids []hotline.ID) {
+	for _, d := range drafts {
+		if h := &d.Statement.Header; form.IsAnswer(m.Kind) && h.Kind == m.Kind && h.Re != nil && m.Re != nil && *h.Re == *m.Re {
+			ids = append(ids, d.Statement.ID)
+		}
+	}
+	return ids
+}
+
 // waitingReports returns the drafted follow-ups that wait in the case of a new one, for some of its
 // addressees.
 func waitingReports(m *compose.Message, drafts []history.Draft) (ids []hotline.ID) {
 	for _, d := range drafts {
-		if h := &d.Statement.Header; form.IsFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
+		if h := &d.Statement.Header; form.IsFollowUp(m.Kind) && form.IsFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
 			seq.Overlap(h.To, m.To) && !compose.IsRestatement(d.Body) {
 			ids = append(ids, d.Statement.ID)
 		}
