@@ -109,7 +109,7 @@ func TestAddedSourcesArePassedOn(t *testing.T) {
 		p.do("XA pass")
 		p.desks["XC"].shows(p.cases["XC"], thirdHost, "!"+firstHost, "!"+secondHost, "!203.0.113.60")
 		xa.shows(p.cases["XA"], "!step-pass-sources")
-		p.doAll("XC reply=done", "XA pass-reply")
+		p.doAll("XC reply=done", "XA proposed-reply") // XC cannot answer for the sources that it never got
 		p.desks["XB"].send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended", "tlp=AMBER")
 		p.do("XA pass")
 		if p.newest("XC", hotline.KindInformation).Header.Confirms != hotline.TrafficEnded {

@@ -373,12 +373,16 @@ func checkAnswerIsOwed(c *history.Case, k hotline.Kind, re *hotline.ID) error {
 	return nil
 }
 
-// CheckDraftIsOwed refuses a drafted answer whose request was retracted or answered meanwhile.
+// CheckDraftIsOwed refuses a drafted answer whose request has got its last answer meanwhile.
 func CheckDraftIsOwed(c *history.Case, d *history.Draft) error {
 	if c.Find(d.Statement.ID) != nil {
 		return nil // it has left, and may itself be the last answer
 	}
-	return checkAnswerIsOwed(c, d.Statement.Header.Kind, d.Statement.Header.Re)
+	h := &d.Statement.Header
+	if h.Re == nil || slices.ContainsFunc(c.File.RequestsOf(*h.Re, c.Self), (*casefile.Request).Withdrawn) {
+		return nil // the review tells of a retraction or correction as the victim's news
+	}
+	return checkAnswerIsOwed(c, h.Kind, h.Re)
 }
 
 // waitingAnswers returns the drafts that answer the same request as m.
