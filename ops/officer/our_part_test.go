@@ -63,8 +63,8 @@ func TestFurtherAnswerCoversOnlyItsPart(t *testing.T) {
 			g, err := d.session.Composer().Guide(t.Context(), form.Of(hotline.KindReply), received.ID.String(), form.Answers{})
 			d.must(err)
 			for _, q := range g.Questions {
-				last, asked := map[string]string{"outcome-stop": result, "disposition": "final"}[q.Name]
-				if asked && slices.Contains(q.Usual, last) != isCovered {
+				proposesResult := len(q.Usual) > 0 && q.Usual[0] != form.Working
+				if q.Name == "outcome-stop" && proposesResult != isCovered {
 					t.Errorf("the form proposes %s=%v", q.Name, q.Usual)
 				}
 			}

@@ -146,12 +146,10 @@ func TestPassedOnRequestIsCorrected(t *testing.T) {
 		xa.shows(first, "Waiting for XC", "!step-onward")
 		p.do("XC reply=refused")
 		proposal := xa.session().ProposalURL(hotline.KindReply, p.newest("XA", hotline.KindInquiry).ID)
-		sheet := xa.open(proposal, nil)
-		if sheet.first("data-code=further-answer").Node == nil {
-			p.Fatalf("the refusal is not passed back: %s", sheet.text())
+		if page := xa.open(proposal, nil); page.first("data-code=further-answer").Node != nil {
+			p.Fatalf("the refusal is proposed, although XC no longer has the first source: %s", page.text())
 		}
-		xa.press(sheet.signButton(), nil)
-		p.acknowledge()
+		p.do("XA reply=refused")
 		p.doAll("XB add=continues", "XA pass")
 		p.desks["XC"].shows(p.cases["XC"], p.lastHost())
 		p.doAll("XB ended", "XA pass")

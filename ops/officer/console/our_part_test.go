@@ -1,9 +1,12 @@
 package console
 
 import (
+	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/testnet/network"
 )
@@ -17,6 +20,9 @@ func TestPartialStopIsPassedBackAsAPart(t *testing.T) {
 		p.doAll("XC reply=refused", "XA reply=refused", "XC stopped")
 
 		p.do("XA pass")
-		p.desks["XB"].refreshed().shows(p.cases["XB"], prose.English("write.passes-part"), "!"+casefile.PhraseStopped)
+		p.desks["XB"].refreshed().shows(p.cases["XB"], prose.English("write.passes-part"))
+		if told := history.TextOf(p.newest("XB", hotline.KindText).Body); strings.Contains(told, casefile.PhraseStopped) {
+			p.Errorf("XB is told %q", told)
+		}
 	})
 }

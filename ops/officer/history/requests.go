@@ -62,7 +62,6 @@ func ProposedReply(s *casefile.Step) *ReplyState {
 		return new(progressOf(s.Received))
 	}
 	if s.Do != casefile.PassBack {
-		reply.Final = false
 		for n, o := range reply.Outcomes {
 			if o.Request == hotline.RequestStop {
 				reply.Outcomes[n].Result = 0
