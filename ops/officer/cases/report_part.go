@@ -10,7 +10,7 @@ import (
 )
 
 // rowsUpTo returns the rows that some cases would have without their statements that are stricter
-// than a ceiling. They have no duties, because those follow from all statements.
+// than a ceiling. They have no duties and no turn, because those follow from all statements.
 func rowsUpTo(read []*history.Case, v casefile.Viewpoint, ceiling hotline.TLP) []board.AttackRow {
 	mayBeStricter := func(e *history.Entry) bool { return e.Statement == nil || e.Label() != 0 && e.Label() < ceiling }
 	var parts []*history.Case
@@ -19,5 +19,5 @@ func rowsUpTo(read []*history.Case, v casefile.Viewpoint, ceiling hotline.TLP) [
 			parts = append(parts, history.New(c.ID, c.Self, kept))
 		}
 	}
-	return attackRows(parts, v, nil, true)
+	return attackRows(parts, v, nil, nil, true)
 }
