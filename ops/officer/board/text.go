@@ -224,7 +224,7 @@ func (w *Writer) matter(s *Situation, m *Matter) (p Part) {
 		case line.Answer != nil:
 			p.Notes = append(p.Notes, w.answer(s, m, line))
 		case line.Words != "":
-			if quotes := w.quote(s, Quote{line.Words, m.Label}); quotes != nil {
+			if quotes := w.quote(s, Quote{codebook.WithoutIsolates(line.Words), m.Label}); quotes != nil {
 				p.Notes = append(p.Notes, Note{Text: line.Text, Quotes: quotes})
 			}
 		case m.Count != nil: // each option has a line of its own, after the verdict

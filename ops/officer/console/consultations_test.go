@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/quick"
 )
@@ -157,5 +158,35 @@ func TestPlaceOfConsultationsIsShown(t *testing.T) {
 	b.catchUp()
 	for _, path := range []string{"/", "/shift", "/print/hotline", "/print/hotline/" + call.InCase().Key()} {
 		b.Until(path, "for consultations").Has("Geneva, room 4")
+	}
+	b.Browser.Post("/language", "language", "ar")
+	for _, path := range []string{"/", "/shift", "/print/hotline", "/print/hotline/" + call.InCase().Key()} {
+		b.Browser.Get(path).Has("Geneva, room 4").Lacks("U&#43;20", "U+20")
+	}
+}
+
+// Promise: a state that has declined a call does not look merely silent once it is called again.
+// A promise to come, which was for another time, leaves the list.
+func TestRefusalOfAnEarlierCallStays(t *testing.T) {
+	t.Parallel()
+	for answer, stays := range map[codebook.Key]bool{prose.DoesNotAttend: true, prose.TakesPart: false} {
+		b := newDoorBed(t, false)
+		first := b.XA.By(b.XA.Header(hotline.KindConsult, b.Time(), hotlinetest.To("XB")),
+			&hotline.Consult{Subject: "Meet on Monday."}, "A1")
+		inCase := hotlinetest.In(*first.InCase())
+		second := b.XA.By(b.XA.Header(hotline.KindConsult, b.Time()+1, hotlinetest.To("XB"), inCase),
+			&hotline.Consult{Subject: "Meet on Friday."}, "A1")
+		h := b.XB.Header(hotline.KindReply, b.Time(), hotlinetest.To("XA"), inCase, hotlinetest.Re(first.ID))
+		h.Disposition = hotline.Conclusive
+		b.Group.Take(first, second, b.XB.By(h, &hotline.Words{Text: prose.English(answer)}, "O1", "R1"))
+		b.catchUp()
+
+		declined := prose.English("situation.declined-earlier-call", "party", "XB")
+		for _, path := range []string{"/", "/shift", "/print/hotline"} {
+			page := b.Until(path, prose.English("console.business-silent", "parties", "XB"))
+			if strings.Contains(page.Text, declined) != stays {
+				t.Errorf("after %s, %s tells of a refusal: %t", answer, path, !stays)
+			}
+		}
 	}
 }

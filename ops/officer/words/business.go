@@ -30,8 +30,7 @@ func (r *BusinessRow) IsRunning(now hotline.Time) bool {
 	return isOpenVote || r.Header.Kind == hotline.KindAdvanceNotice && !r.HasEnded(now)
 }
 
-// BusinessAnswer is the reply of one party that counts. It has only Party and HasLeft if there is
-// none.
+// BusinessAnswer is the reply of one party that counts. Its ID is zero if there is none.
 type BusinessAnswer struct {
 	Party        hotline.Party
 	ID           hotline.ID
@@ -41,6 +40,9 @@ type BusinessAnswer struct {
 	Label        hotline.TLP
 	IsRetraction bool // the statement takes the party's newest answer back
 	HasLeft      bool // the party no longer takes part in the convention, so no reply is awaited
+	// DeclinedEarlier is set if the party has not answered this call, but has declined one that it
+	// replaces. Label is then that of the refusal.
+	DeclinedEarlier bool
 }
 
 // BusinessLine is one line of a row.

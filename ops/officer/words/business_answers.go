@@ -17,8 +17,28 @@ func AnswerTo(f *casefile.File, q *casefile.Request) BusinessAnswer {
 		x = f.Retraction(q.Asked, q.Answers[n-1].ID)
 	}
 	if x == nil {
-		return BusinessAnswer{Party: q.Asked}
+		return noAnswerTo(f, q)
 	}
+	return answerIn(q, x)
+}
+
+// noAnswerTo keeps a state's refusal of the last call that it has answered. Unlike a promise to
+// come, a refusal may hold for another time too.
+func noAnswerTo(f *casefile.File, q *casefile.Request) BusinessAnswer {
+	var last BusinessAnswer
+	for _, earlier := range f.Requests() {
+		isSameCall := q.Kind == hotline.KindConsult && earlier.Kind == q.Kind && earlier.From == q.From
+		if isSameCall && earlier.Asked == q.Asked && earlier.Index < q.Index && earlier.Answer != nil {
+			last = answerIn(earlier, earlier.Answer)
+		}
+	}
+	if last.Refuses() {
+		return BusinessAnswer{Party: q.Asked, Label: last.Label, DeclinedEarlier: true}
+	}
+	return BusinessAnswer{Party: q.Asked}
+}
+
+func answerIn(q *casefile.Request, x *casefile.Statement) BusinessAnswer {
 	return BusinessAnswer{Party: q.Asked, ID: x.ID, Time: x.Time, Disposition: x.Disposition, Body: x.Body,
 		Label: cmp.Or(x.TLP, hotline.TLPRed), IsRetraction: x.Kind == hotline.KindRetract}
 }
@@ -90,6 +110,11 @@ func (r *BusinessRow) answerLines(p *Formatter) []BusinessLine {
 	}
 	if silent != nil {
 		others = append(others, BusinessLine{Answer: awaited, Text: p.Text("console.business-silent", "parties", p.List(silent))})
+	}
+	for _, a := range r.Answers {
+		if a.DeclinedEarlier {
+			others = append(others, BusinessLine{Text: p.Text("situation.declined-earlier-call", "party", p.PartyName(a.Party))})
+		}
 	}
 	if absent != nil {
 		others = append(others, BusinessLine{Text: p.Text("situation.absent", "parties", p.List(absent))})
