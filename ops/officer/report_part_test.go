@@ -111,3 +111,28 @@ func TestFinalReportIsOneStep(t *testing.T) {
 		t.Errorf("final reports are due at %v", due)
 	}
 }
+
+// Promise: what was corrected keeps its place in a report, so that no answer precedes its request.
+func TestCorrectedStatementsStayInTheRecord(t *testing.T) {
+	d := newMemoryDesk(t)
+	request := d.ask("XA", "XB", firstSource, secondSource)
+	d.answer(request, hotline.ResultNotFound)
+	addition := d.addSource(request, secondSource)
+	again := d.say("XA", "XB", hotline.KindInquiry, inquiryAbout(firstSource), toStop, inCaseOf(request))
+	for _, wrong := range []*hotline.Statement{request, addition} {
+		d.say("XA", "XB", hotline.KindRetract, &hotline.Words{Text: "Wrong."}, inCaseOf(request), hotlinetest.Re(wrong.ID),
+			func(h *hotline.Header) { h.Issued, h.Reason = again.Header.Issued, "mistaken" })
+	}
+
+	corrected, correction := inEnglish().Text("report.corrected"), inEnglish().Text("timeline.correction")
+	inOrder := "(?is)" + corrected + ".*Our answer.*" + corrected + ".*" + correction
+	_, record := d.parts(d.session.Reader().CaseReport(t.Context(), *request.InCase(), false))
+	d.wantMatch(record, inOrder)
+	_, record = d.parts(d.session.Reader().PeriodReport(t.Context(), 1, false))
+	d.wantMatch(record, inOrder)
+
+	reported := d.receiveReport(trafficFrom(firstSource, secondSource))
+	d.correctReport(reported, firstSource, hotline.TLPAmber)
+	_, record = d.parts(d.session.Reader().CaseReport(t.Context(), *reported.InCase(), false))
+	d.wantMatch(record, "(?i)"+corrected+".*"+correction)
+}

@@ -57,18 +57,29 @@ type act struct {
 	unsettled []hotline.Outcome // what an interim reply leaves open
 }
 
-// actsOf returns the entries of a case that speak for an act. A part whose signatures do not verify
-// is not folded away.
-func (p *page) actsOf(c *board.ReportCase) (list []act) {
+// actsOf is allActsOf without the acts that a correction says anew.
+func (p *page) actsOf(c *board.ReportCase) []act {
+	return slices.DeleteFunc(p.allActsOf(c), func(a act) bool { return currentID(c, a.ID) != a.ID })
+}
+
+// currentID returns the statement that says another anew after all corrections, or else id itself.
+func currentID(c *board.ReportCase, id hotline.ID) hotline.ID {
+	f := cmp.Or(c.File, new(casefile.File))
+	if x := f.Current(f.Find(id)); x != nil {
+		return x.ID
+	}
+	return id
+}
+
+// allActsOf returns the entries of a case that speak for an act. A part whose signatures do not
+// verify is not folded away.
+func (p *page) allActsOf(c *board.ReportCase) (list []act) {
 	f := cmp.Or(c.File, new(casefile.File))
 	acts := map[hotline.ID]casefile.Act{}
 	for _, a := range f.Acts() {
 		acts[a.ID] = a
 	}
 	for _, e := range entriesOf(c) {
-		if x := f.Find(e.ID); f.Current(x) != x {
-			continue // its correction says all of it anew
-		}
 		if a, ok := acts[e.ID]; ok {
 			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands, kindAnswered(f, a.Statement),
 				history.Unsettled(f, a.Statement)})
@@ -143,13 +154,14 @@ func (p *page) exchanges() (list []exchange) {
 	return slices.DeleteFunc(list, func(x exchange) bool { return x.Sayings == nil })
 }
 
-// recordedActs returns the acts of a case in the report's period. It adds the warning and what each
-// party said last, however old they are.
+// recordedActs returns the acts of a case in the report's period, also those that were said anew:
+// others have acknowledged and answered them. It adds the warning with its earlier versions, and
+// what each party said last, however old they are.
 func (p *page) recordedActs(c *board.ReportCase) []act {
-	acts := p.actsOf(c)
-	warning := warningOf(acts)
-	return slices.DeleteFunc(acts, func(a act) bool {
-		return a.Time() < p.report.Since && a.Entry != warning && !isLast(c, a.ID)
+	warning := warningOf(p.actsOf(c))
+	return slices.DeleteFunc(p.allActsOf(c), func(a act) bool {
+		isWarning := warning != nil && currentID(c, a.ID) == warning.ID
+		return a.Time() < p.report.Since && !isWarning && !isLast(c, a.ID)
 	})
 }
 
