@@ -175,6 +175,14 @@ func TestNewestRoundComesFirst(t *testing.T) {
 		if !strings.Contains(note.text(), "100.20.0.207") || strings.Contains(note.text(), prose.English("console.save-list")) {
 			t.Errorf("the case lacks the newest sources, or offers an earlier list as theirs: %s", note.text())
 		}
+		seen := xa.open(casePathOf(request), nil).first("id=seen")
+		part := seen.first("id=seen-part")
+		if part.Node == nil || len(part.all("href=/file/")) != 2 {
+			t.Fatalf("the exports do not lead to both lists: %s", seen.text())
+		}
+		if said := part.first("b").text(); !strings.Contains(seen.first("id=copy").attr("data-copy"), strings.TrimSpace(said)) {
+			t.Errorf("the copied text lacks %q", said)
+		}
 		handover := openFarConsole(t, w, 0, "L1").refreshed().open("/shift", nil)
 		if text := handover.text(); !strings.Contains(text, "100.20.0.201") || strings.Contains(text, "100.20.0.100") {
 			t.Errorf("the handover does not keep to the newest round: %s", text)

@@ -178,6 +178,28 @@ func (c SourceCount) Text(b *codebook.Book) string {
 	return b.Say("sample-sources", "count", c.Number(b))
 }
 
+// SampleNote says how many of all sources some statements of a case name, if they are only a sample
+// of a flood. Otherwise it returns "". It does not count statements that were taken back.
+func SampleNote(b *codebook.Book, f *casefile.File, statements ...*casefile.Statement) string {
+	var all SourceCount
+	isSample := false
+	for _, x := range statements {
+		if x == nil || IsTakenBack(f, x) {
+			continue
+		}
+		isSample = isSample || TrafficOf(x.Body).Omitted > 0 && isRoundOf(f, x)
+		own := SourcesOf(f, x)
+		hasMore := own.AtLeast || own.Count > uint64(len(own.Named))
+		if hasMore || !seq.Covers(all.Named, own.Named) {
+			all = all.Union(own)
+		}
+	}
+	if !isSample {
+		return ""
+	}
+	return b.Say("sample-part", "shown", strconv.Itoa(len(all.Named)), "total", all.Number(b))
+}
+
 // SourcesOfAttack counts the sources that the statements of an attack name. Of a flood, it counts
 // the newest round with what was added since, and also returns the count of the first round.
 func SourcesOfAttack(f *casefile.File, lists []*casefile.Statement) (now, first SourceCount) {

@@ -34,6 +34,9 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 	if report.Traffic.Omitted > 0 {
 		stands := fetchStanding(ctx, s, st)
 		p := s.NewPrinter(s.Err)
+		if f := stands.file; f != nil && !stands.hasListOf(st.ID) {
+			writeSampleNote(p, f, f.Find(st.ID))
+		}
 		stands.writeLists(p, st.ID)
 		stands.writeTakenOffLists(p)
 	}

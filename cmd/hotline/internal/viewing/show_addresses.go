@@ -107,6 +107,9 @@ func writeCaseExport(ctx context.Context, s *cli.Session, st *hotline.Statement,
 	p, standing := s.NewPrinter(s.Err), slices.DeleteFunc(fetchAddresses(ctx, s, st), isRetracted)
 	cli.WriteWrappedText(p, p.Formatter().ListingAdvice(standing)...)
 	stands := fetchStanding(ctx, s, st)
+	if f := stands.file; f != nil {
+		writeSampleNote(p, f, f.Statements...)
+	}
 	stands.writeLists(p, hotline.ID{})
 	stands.writeTakenOffLists(p)
 	data, err := s.Reader().ExportCase(ctx, *in, format)

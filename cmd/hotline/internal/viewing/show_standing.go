@@ -93,6 +93,18 @@ func whatWasWrong(p *terminal.Sheet, c *casefile.Correction) string {
 	return p.Formatter().Labelled(c.Label(), prose.OneLine(prose.WrongInFull(p.Book, c)))
 }
 
+// writeSampleNote says if some statements of a case name only a part of a flood's sources.
+func writeSampleNote(p *terminal.Sheet, f *casefile.File, statements ...*casefile.Statement) {
+	if note := history.SampleNote(p.Book, f, statements...); note != "" {
+		cli.WriteWrappedText(p, note)
+	}
+}
+
+// hasListOf reports whether the list of a sample has arrived.
+func (x *Standing) hasListOf(sample hotline.ID) bool {
+	return slices.ContainsFunc(x.samples, func(s words.Sample) bool { return s.Of == sample })
+}
+
 // writeLists says how to get each list of sources in the case, the newest first. It begins with
 // a newer round that has no list, and the size of the shown statement's sample or the newest one.
 func (x *Standing) writeLists(p *terminal.Sheet, shown hotline.ID) {

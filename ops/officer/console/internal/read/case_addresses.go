@@ -34,6 +34,8 @@ type trafficSummary struct {
 	Copy      string     // the addresses and indicators as plain text
 	Changes   []web.Link // Add and Correct
 	Formats   []web.Link
+	Sample    string       // says that Copy and Formats have only some sources of a flood, or is ""
+	Lists     *sourceLists // have the others; may be nil
 }
 
 func newTrafficSummary(r *web.Request, i *session.Session, c *board.Case) *trafficSummary {
@@ -52,6 +54,9 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *board.Case) *traff
 		Truncated: c.AddressesCut, Advice: others.Advice(r.Formatter(), c.Addresses)}
 	for _, a := range others.Attacks {
 		s.Elsewhere = append(s.Elsewhere, r.NewSharedAttack(i, a))
+	}
+	if s.Sample = history.SampleNote(r.Book, c.File, c.File.Statements...); s.Sample != "" {
+		s.Lists = newSourceLists(r, i, c.File)
 	}
 	s.addAddresses(r, i, c)
 	var class []string
@@ -111,7 +116,11 @@ func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *boa
 	if first != 0 {
 		s.Period = formatPeriod(first, last, r.Site.GroupTime())
 	}
-	standing.Omitted = s.Omitted
+	if s.Sample != "" {
+		others = append(others, codebook.WithoutIsolates(s.Sample))
+	} else {
+		standing.Omitted = s.Omitted
+	}
 	if lines = slices.Concat(r.Formatter().TrafficLines(standing), lines, others); len(lines) > 0 {
 		s.Copy = c.Status.String() + " " + hotline.StrictestTLP(label, s.Label()).String() + "\n" + strings.Join(lines, "\n")
 	}

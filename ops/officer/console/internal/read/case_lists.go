@@ -32,6 +32,7 @@ type unlistedRound struct {
 type sourceList struct {
 	Path string
 	At   hotline.Time // of its newest traffic
+	Size string
 }
 
 // newSourceLists returns nil if the case has neither a list nor several rounds.
@@ -39,13 +40,14 @@ func newSourceLists(r *web.Request, i *session.Session, f *casefile.File) *sourc
 	samples := words.SamplesIn(f)
 	var lists []sourceList
 	for _, s := range samples {
-		lists = append(lists, sourceList{"/file/" + i.Name + "/" + s.List.String(), s.LastSeen})
+		size := history.SourcesOf(f, f.Find(s.Of)).Text(r.Book)
+		lists = append(lists, sourceList{"/file/" + i.Name + "/" + s.List.String(), s.LastSeen, size})
 	}
 	x := history.LaterRound(f)
 	if samples != nil {
 		sample := f.Find(samples[0].Of)
 		if x = history.RoundAfter(f, sample); x == nil {
-			return &sourceLists{Size: history.SourcesOf(f, sample).Text(r.Book),
+			return &sourceLists{Size: lists[0].Size,
 				Sample: r.Formatter().SampleText(samples[0]), Newest: &lists[0], Older: lists[1:]}
 		}
 	}
