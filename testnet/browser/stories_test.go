@@ -90,9 +90,10 @@ func (b *bed) stories(t *testing.T) {
 			return alert
 		}},
 		{"passed-on", "XA", `Attack on a bank.*XC must act next.*passed the request on to XC`, func() string {
+			// The source is not in the networks of XA, which would keep the turn for a host of its own.
 			asked := b.send("XB", "XA", "inquire", "--to", "XA", "--request", "stop", "--title", "Attack on a bank's payment system",
 				"--question", "Is this your host?", "--precedence", "FLASH", "--pass-on",
-				"--observation", "198.51.100.41 -> 203.0.113.41:443")
+				"--observation", "192.0.2.41 -> 203.0.113.41:443")
 			b.send("XA", "XB", "reply", asked, "--outcome", "stop=leads-on", "--leads-to", "XC")
 			b.send("XA", "XC", "inquire", "--onward", asked)
 			return asked

@@ -142,8 +142,8 @@ func TestPassedOnRequestIsCorrected(t *testing.T) {
 		if rows := hotline.TrafficOf(anew); rows.HasTargets() || !slices.Equal(casefile.Listed(anew), []string{sources[1], p.lastHost()}) {
 			p.Errorf("the correction lists %v", rows)
 		}
-		xa.shows("status", "Waiting for XC", "!--onward")
-		xa.shows(first, "Waiting for XC", "!step-onward")
+		xa.shows("status", "Our turn: Stop the traffic", "!--onward") // XC no longer has the first source
+		xa.shows(first, "!Waiting for XC", "!step-onward")
 		p.do("XC reply=refused")
 		proposal := xa.session().ProposalURL(hotline.KindReply, p.newest("XA", hotline.KindInquiry).ID)
 		if page := xa.open(proposal, nil); page.first("data-code=further-answer").Node != nil {

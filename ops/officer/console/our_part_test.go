@@ -26,3 +26,35 @@ func TestPartialStopIsPassedBackAsAPart(t *testing.T) {
 		}
 	})
 }
+
+// Promise: while we have not answered for a source in our own networks, it is our turn and "We
+// stopped it" is on offer, whatever we have passed along the trail.
+func TestTrailLeavesOurOwnSourcesToUs(t *testing.T) {
+	for _, disposition := range []string{"interim", "final"} {
+		t.Run(disposition, func(t *testing.T) {
+			playTrail(t, disposition, func(p *trailPlay) {
+				xa := p.desks["XA"]
+				xa.session().Settings.Prefixes = network.SampleTerritory
+				expectOurTurn := func(when string) {
+					r := p.rowAt("XA", "XB")
+					if r.turn != "XA" || !strings.Contains(r.text(), "We stopped it") {
+						p.Errorf("%s, it is the turn of %s: %s", when, r.turn, r.text())
+					}
+					xa.shows("status", "!Waiting for XC")
+				}
+				expectOurTurn("after forwarding")
+
+				p.doAll("XB add=continues", "XA pass")
+				expectOurTurn("after a new source")
+
+				p.doAll("XC reply=done", "XB continues", "XA pass")
+				expectOurTurn("in the second round")
+
+				p.doInRow("XA proposed-reply", "XB")
+				if r := p.rowAt("XA", "XB"); r.turn == "XA" {
+					p.Errorf("we have answered, and read %s", r.text())
+				}
+			})
+		})
+	}
+}

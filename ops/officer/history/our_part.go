@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 
@@ -94,7 +95,8 @@ func (t Territory) OwnSteps(f *casefile.File, v casefile.Viewpoint, steps []case
 	return seq.Map(steps, func(s casefile.Step) casefile.Step { return *t.OwnStep(f, v, &s) })
 }
 
-// Attacks is [casefile.File.AttacksFor], in which it is our move to stop what is left to us.
+// Attacks is [casefile.File.AttacksFor], in which it is our move to stop what is left to us. Only
+// news that we have still to pass along the trail comes before that.
 func (t Territory) Attacks(f *casefile.File, v casefile.Viewpoint, dutyRuns bool) []casefile.Attack {
 	attacks := f.AttacksFor(v, dutyRuns)
 	for n := range attacks {
@@ -102,6 +104,35 @@ func (t Territory) Attacks(f *casefile.File, v casefile.Viewpoint, dutyRuns bool
 		if own := t.OwnStep(f, v, a.Step); own != a.Step {
 			a.Step, a.Move = own, casefile.MoveStop
 		}
+		if isWaiting := a.Movers != nil && !slices.Contains(a.Movers, v.Self); isWaiting && t.awaitsUs(f, a) {
+			a.Movers, a.Move, a.Step = []hotline.Party{v.Self}, casefile.MoveStop, stepToAnswer(f, v, a)
+		}
 	}
 	return attacks
+}
+
+// awaitsUs reports whether sources are left to us, and we have not answered for them since the
+// victim's last word. To say where the trail leads is no such answer.
+func (t Territory) awaitsUs(f *casefile.File, a *casefile.Attack) bool {
+	if a.Stop == nil || t.LeftBeside(f, a) == nil {
+		return false
+	}
+	newest := cmp.Or(a.LastWords...)
+	return newest.Answer == "" || newest.Answer == casefile.LeadsOn || a.OwesReply() && a.Stop.Answer == nil
+}
+
+// stepToAnswer returns our step towards the victim, as if there were no trail. It is nil if we
+// have given our last reply and the victim has not complained since.
+func stepToAnswer(f *casefile.File, v casefile.Viewpoint, a *casefile.Attack) *casefile.Step {
+	if a.OwesReply() {
+		return &casefile.Step{Do: casefile.Reply, Party: a.Victim, Form: hotline.KindReply, About: a.Stop.Statement,
+			Since: a.Stop.Time, Received: a.Stop}
+	}
+	for _, s := range f.AllSteps(v) {
+		if s.Party == a.Victim && (s.Do == casefile.LookAgain || s.Do == casefile.AwaitEnd) {
+			s.Idle = false
+			return &s
+		}
+	}
+	return nil
 }
