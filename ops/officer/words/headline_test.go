@@ -36,5 +36,3 @@ func TestHeadlines(t *testing.T) {
 		}
 	}
 }
-
-func inEnglish() *words.Formatter { return &words.Formatter{Book: codebook.Open(codebook.English)} }
