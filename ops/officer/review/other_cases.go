@@ -26,7 +26,11 @@ func OfOtherCases(p *words.Formatter, found history.OtherCases, label hotline.TL
 	for _, x := range all[:min(len(all), maxOtherCases)] {
 		text := p.Text(describeOtherCase(x, label), "party", string(x.From), "time", p.UTC(x.Time),
 			"id", x.ID.Short(), "tlp", x.TLP.String(), "list", quoteSome(x.Values))
-		list = append(list, Caution{Code: OtherCase, Text: text, Related: x.ID.String(), Next: "hotline show " + x.ID.Short()})
+		c := Caution{Code: OtherCase, Text: text, Related: x.ID.String(), Next: "hotline show " + x.ID.Short()}
+		if x.TLP >= label {
+			c.TLP = x.TLP
+		}
+		list = append(list, c)
 	}
 	if rest := all[len(list):]; len(rest) > 0 {
 		authors := hotline.Strings(history.SortedParties(seq.Map(rest, author)))
