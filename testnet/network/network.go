@@ -250,11 +250,13 @@ func EnsureEmptyDir(dir string) (absDir string, err error) {
 
 // Nodes use ports below the range that systems give to other sockets (32768 and up on Linux, 49152
 // and up elsewhere), because a restarted node must find its port free. Each process takes ports
-// from a block of its own, so simultaneous networks do not compete for the same ports. The
-// blocks end below 20000, from where the check of stored data takes its ports at random.
+// from a block of its own, so simultaneous networks do not compete for the same ports.
+//
+// Setup puts a node's metrics 4600 ports higher. So the blocks span fewer ports than that, and their
+// metrics end below 20000, from where the check of stored data takes its ports at random.
 const (
 	portsFrom  = 10000
-	portBlocks = 33
+	portBlocks = 15
 	portBlock  = 300
 )
 
