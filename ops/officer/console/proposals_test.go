@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/history"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/long"
@@ -44,7 +45,7 @@ func (p *play) newest(state string, k hotline.Kind) *words.Entry {
 }
 
 // Promise: a corrected request asks all that was asked, keeps its title, rings once, and is printed
-// once. It says that the attack has ended for as long as that is true.
+// once after its marked original. It says that the attack has ended for as long as that is true.
 func TestCorrectedRequestIsOneAct(t *testing.T) {
 	after(t, (*play).ask, []string{"XB inquiry", "XB ended"}, func(p *play) {
 		xa := p.desks["XA"].liaison
@@ -59,7 +60,9 @@ func TestCorrectedRequestIsOneAct(t *testing.T) {
 		if len(now.all("href=/review/")) != 1 || now.all("href=/acknowledge/") != nil {
 			p.Errorf("not one thing to acknowledge: %s", now.text())
 		}
-		if said := xa.open("/print/hotline/"+q.InCase().Key(), nil).first("id=said").text(); strings.Count(said, "Stop it.") != 1 {
+		said := xa.open("/print/hotline/"+q.InCase().Key(), nil).first("id=said").text()
+		_, since, isMarked := strings.CutLast(said, prose.English("report.corrected"))
+		if !isMarked || strings.Count(said, "Stop it.") != 2 || strings.Count(since, "Stop it.") != 1 {
 			p.Errorf("the printed case: %s", said)
 		}
 		p.doAll("XB continues", "XB correct")

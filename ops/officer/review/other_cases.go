@@ -28,7 +28,7 @@ func OfOtherCases(p *words.Formatter, found history.OtherCases, label hotline.TL
 			"id", x.ID.Short(), "tlp", x.TLP.String(), "list", quoteSome(x.Values))
 		c := Caution{Code: OtherCase, Text: text, Related: x.ID.String(), Next: "hotline show " + x.ID.Short()}
 		if x.TLP >= label {
-			c.TLP = x.TLP
+			c.TLP = x.TLP.String()
 		}
 		list = append(list, c)
 	}

@@ -100,8 +100,8 @@ type Caution struct {
 	Notice string `json:"notice,omitempty"`
 	// Related is the id of the statement in another case that the caution tells of, or "".
 	Related string `json:"related,omitempty"`
-	// TLP is the label of what Text quotes from that case, or 0.
-	TLP hotline.TLP `json:"tlp,omitempty"`
+	// TLP is the label of what Text quotes from that case, or "".
+	TLP string `json:"tlp,omitempty"`
 
 	stops bool // see IsDoubt
 }
