@@ -35,12 +35,17 @@ func TestTrailLeavesOurOwnSourcesToUs(t *testing.T) {
 			playTrail(t, disposition, func(p *trailPlay) {
 				xa := p.desks["XA"]
 				xa.session().Settings.Prefixes = network.SampleTerritory
+				request := p.newest("XA", hotline.KindInquiry).Statement
 				expectOurTurn := func(when string) {
 					r := p.rowAt("XA", "XB")
 					if r.turn != "XA" || !strings.Contains(r.text(), "We stopped it") {
 						p.Errorf("%s, it is the turn of %s: %s", when, r.turn, r.text())
 					}
 					xa.shows("status", "!Waiting for XC")
+					asked, err := xa.session().Reader().InquiryRequestProgress(p.Context(), request)
+					if xa.must(err); asked.Next != nil && asked.Next.Do == string(casefile.Wait) {
+						p.Errorf("%s, the request says to wait for %s", when, asked.Next.Party)
+					}
 				}
 				expectOurTurn("after forwarding")
 

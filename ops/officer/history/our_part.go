@@ -90,6 +90,22 @@ func (t Territory) OwnStep(f *casefile.File, v casefile.Viewpoint, s *casefile.S
 	return &own
 }
 
+// Next is [casefile.File.Next], and agrees with [Territory.Attacks]: we do not wait for a further
+// state while it is our move.
+func (t Territory) Next(f *casefile.File, v casefile.Viewpoint, inquiry hotline.ID) *casefile.Step {
+	step := t.OwnStep(f, v, f.Next(v, inquiry))
+	if step == nil || step.Do != casefile.Wait {
+		return step
+	}
+	for _, a := range t.Attacks(f, v, true) {
+		isOurMove := a.Move == casefile.MoveStop && slices.Contains(a.Movers, v.Self)
+		if isOurMove && a.Stop != nil && a.Stop.ID == inquiry {
+			return a.Step
+		}
+	}
+	return step
+}
+
 // OwnSteps is OwnStep for a list.
 func (t Territory) OwnSteps(f *casefile.File, v casefile.Viewpoint, steps []casefile.Step) []casefile.Step {
 	return seq.Map(steps, func(s casefile.Step) casefile.Step { return *t.OwnStep(f, v, &s) })

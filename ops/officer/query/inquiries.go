@@ -58,7 +58,7 @@ func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *histor
 			return nil, nil, err
 		}
 	}
-	step := s.Territory().OwnStep(q.Case.File, v, q.Case.File.Next(v, q.ID))
+	step := s.Territory().Next(q.Case.File, v, q.ID)
 	if step == nil || step.Form != hotline.KindReply {
 		return step, nil, nil
 	}
