@@ -199,8 +199,8 @@ func (b *Book) Text(k Key, args ...string) string {
 	}
 }
 
-// copiedSlots lists the placeholders whose values a reader copies. A terminal copies an isolate with
-// the character before it, so a space stands between the two.
+// copiedSlots lists the placeholders whose values a reader copies. A terminal copies an isolate
+// with the character before it, so a space stands between the two.
 var copiedSlots = []string{"command", "url", "user", "password"}
 
 func (b *Book) placeholderValue(name string, args []string) string {

@@ -86,7 +86,8 @@ func TestEarlierAnswerIsMarked(t *testing.T) {
 	d.wantMatch(brief, "Stopped.*Earlier: A reply")
 }
 
-// Promise: one final report is one next step, with the earlier deadline of the duties that it meets.
+// Promise: one final report is one next step, with the earlier deadline of the duties that it
+// meets.
 func TestFinalReportIsOneStep(t *testing.T) {
 	d := newMemoryDesk(t)
 	alert := d.say("XA", "XB", hotline.KindAlert, &hotline.Alert{Facts: hotlinetest.Facts()},

@@ -67,8 +67,8 @@ type Answers struct {
 	SendTo  []string // for a party without nodes, where its envelopes go, each as PARTY=ADDRESS
 	WakeSet []string // answers about these services and the officers' addresses, each as KEY=VALUE
 
-	// Instrument is the short name of the convention, for a party that has several. A later job uses
-	// it only in the commands that it gives, and only if the folder has none.
+	// Instrument is the short name of the convention, for a party that has several. A later job
+	// uses it only in the commands that it gives, and only if the folder has none.
 	Instrument string
 
 	Telephone string // the number at which other parties reach the duty desk

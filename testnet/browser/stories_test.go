@@ -90,7 +90,8 @@ func (b *bed) stories(t *testing.T) {
 			return alert
 		}},
 		{"passed-on", "XA", `Attack on a bank.*XC must act next.*passed the request on to XC`, func() string {
-			// The source is not in the networks of XA, which would keep the turn for a host of its own.
+			// The source is not in the networks of XA, which would keep the turn for a host of its
+			// own.
 			asked := b.send("XB", "XA", "inquire", "--to", "XA", "--request", "stop", "--title", "Attack on a bank's payment system",
 				"--question", "Is this your host?", "--precedence", "FLASH", "--pass-on",
 				"--observation", "192.0.2.41 -> 203.0.113.41:443")

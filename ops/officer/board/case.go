@@ -46,8 +46,8 @@ type Case struct {
 	// TrailTLP is the strictest label of those and this one.
 	Trail    []*casefile.File `json:"-"`
 	TrailTLP hotline.TLP
-	// Unwarned holds our duties to alert, once for each Peer that has neither an alert nor a draft of
-	// one. The protocol cannot cancel them (SPEC §6.9).
+	// Unwarned holds our duties to alert, once for each Peer that has neither an alert nor a draft
+	// of one. The protocol cannot cancel them (SPEC §6.9).
 	Unwarned []desk.DutyView
 	// Latest is the group's record of the newest statement, with the stages and the missed
 	// deadlines of the case.

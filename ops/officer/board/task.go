@@ -56,8 +56,8 @@ type Task struct {
 	OtherSeat bool   // officers of another seat have to acknowledge it
 	// Retracted is set if the subject's author has taken it back. See [Task.ShowsRetraction].
 	Retracted bool
-	// Overtaken is set if the subject says whether traffic goes on, and its author has said so anew,
-	// or has asked to stop it after an end.
+	// Overtaken is set if the subject says whether traffic goes on, and its author has said so
+	// anew, or has asked to stop it after an end.
 	Overtaken bool
 	// Corrected is set in place of Retracted if a correction has only taken back Wrong.
 	Corrected bool

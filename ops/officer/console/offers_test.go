@@ -258,7 +258,8 @@ func (p *play) doAll(acts ...string) {
 // do presses a button of a state's case, fills in what its form leaves open, and signs.
 func (p *play) do(act string) {
 	if act == "XA onward" {
-		// On these trails the sources are not XA's. It would have to answer for its own hosts itself.
+		// On these trails the sources are not XA's. It would have to answer for its own hosts
+		// itself.
 		p.desks["XA"].session().Settings.Prefixes = nil
 	}
 	_, controls := p.buttons(parseAct(act).by)

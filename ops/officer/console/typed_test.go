@@ -42,7 +42,8 @@ var buttonPosts = strings.Fields(`/language /lock /unlock/{instrument} /hits /te
 	/telephoned/{instrument}/{party} /together/{instrument} /flood/{instrument}/log /flood/{instrument}/unsent/{name}`)
 
 // Promise: no form loses what was typed, whatever the refusal. The page that answers has the words,
-// or holds them until the desk is unlocked. A new route fails this test until it is in a list above.
+// or holds them until the desk is unlocked. A new route fails this test until it is in a list
+// above.
 func TestNoRefusalLosesWhatWasTyped(t *testing.T) {
 	t.Parallel()
 	const words = "Words-of-a-tired-officer"

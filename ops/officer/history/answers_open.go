@@ -64,7 +64,8 @@ func (c *Case) OurCalls() [][]*casefile.Request {
 }
 
 // LeftOutOf returns the states that keep one of [Case.OurCalls], if a further call replaces it for
-// the states in to. It returns nil if that call goes to none of its states, and so is another meeting.
+// the states in to. It returns nil if that call goes to none of its states, and so is another
+// meeting.
 func LeftOutOf(call []*casefile.Request, to []hotline.Party) []hotline.Party {
 	called := seq.Map(call, func(q *casefile.Request) hotline.Party { return q.Asked })
 	if !seq.Overlap(called, to) {

@@ -31,7 +31,8 @@ func Direction(text, tag string) string {
 }
 
 // MarkRightToLeft makes a line of a right-to-left text run from the right at a terminal, even if it
-// begins with a Latin word. As in a [Passage], a line without a right-to-left letter stays as it is.
+// begins with a Latin word. As in a [Passage], a line without a right-to-left letter stays as it
+// is.
 func MarkRightToLeft(line string) string {
 	const rightToLeftMark = "\u200f"
 	latin := strings.IndexFunc(line, func(r rune) bool { return unicode.IsLetter(r) && !HasRightToLeft(string(r)) })

@@ -296,7 +296,8 @@ func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// addressLines gives the sources and the targets of one case. It also counts the sources of a flood.
+// addressLines gives the sources and the targets of one case. It also counts the sources of a
+// flood.
 func (p *page) addressLines(c *board.ReportCase) (lines []line) {
 	flood := p.flood()
 	if flood != nil {

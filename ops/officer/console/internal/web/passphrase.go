@@ -67,7 +67,8 @@ func (p *LockedPage) Held() string {
 	return base64.RawURLEncoding.EncodeToString([]byte(p.Fields.Encode()))
 }
 
-// restoreHeldFields puts the fields of a [LockedPage] back into the form, which must have been read.
+// restoreHeldFields puts the fields of a [LockedPage] back into the form, which must have been
+// read.
 func (r *Request) restoreHeldFields() {
 	text, _ := base64.RawURLEncoding.DecodeString(r.PostForm.Get("held"))
 	fields, _ := url.ParseQuery(string(text)) // a damaged value is like a form without those fields

@@ -53,7 +53,8 @@ func (a *acknowledgement) show(r *request, c *confirmation, frame signingPage) *
 	return acknowledgementTemplate.Show(r.Translate("sign"), page)
 }
 
-// endQuestion asks a victim about a report that says "ended", below the button that acknowledges it.
+// endQuestion asks a victim about a report that says "ended", below the button that acknowledges
+// it.
 type endQuestion struct {
 	Text  string
 	About string // the report's author, a slash, and its id
