@@ -5,7 +5,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/reading/assign"
-	"example.org/hotline/ops/input/reading/values"
 )
 
 // Box is what a desk shows of a pasted text, so that a person sees how it was read and can change it.
@@ -34,7 +33,7 @@ func NewBox(read *Result, text string) *Box {
 	b := &Box{Names: namesIn(t.doc).all}
 	for _, q := range read.questions() {
 		isClaim := func(row Row) bool {
-			return row.Line == q.Line && row.Open != nil && row.Open.Cause == values.InMail
+			return row.Line == q.Line && row.IsUnproven()
 		}
 		if slices.ContainsFunc(read.Rows, isClaim) {
 			continue // Its sample would call the address the attacker.

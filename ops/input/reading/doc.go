@@ -17,6 +17,9 @@
 //	a role, a port or a time is taken from the wrong field  assign
 //	a day, a zone or a direction is filled in wrongly       judge*.go
 //
+// Only the address that connected may be accused. What a client has merely named is no end
+// (assign/claims.go), and a line that may be about a called server is a question (judge_kinds.go).
+//
 // A person settles questions and problems with corrections, which are lines of the text (package
 // correction). [Offers] finds those that fit, and [NewBox] shows at a desk what was read. There is
 // one reading for all callers: one who cannot ask must refuse a text that leaves a question.

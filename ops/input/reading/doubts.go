@@ -57,6 +57,7 @@ const (
 	CountThem     Action = "count" // as Doubt.Row shows
 	Swap          Action = "swap"  // count them, with source and target swapped
 	LeaveOut      Action = "leave-out"
+	Multiply      Action = "multiply" // count each as often as the number before it says
 	UseRoles      Action = "roles"
 	UseFirst      Action = "first" // the first forwarded address is the source
 	UseLast       Action = "last"
@@ -67,7 +68,7 @@ const (
 )
 
 // decisions has the actions that an answer applies to all lines of a doubt.
-var decisions = []Action{CountThem, Swap, LeaveOut, UseFirst, UseLast, UseSecondLast}
+var decisions = []Action{CountThem, Swap, LeaveOut, Multiply, UseFirst, UseLast, UseSecondLast}
 
 // maxRoleDoubts limits the layouts that one reading asks about. The lines of any others are unread
 // until some of these are answered.
@@ -78,7 +79,7 @@ func parseAnswers(answers []string) (decided map[string]Action, corrections []st
 	decided = map[string]Action{}
 	for line := range strings.Lines(strings.Join(answers, "\n")) {
 		words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(line), correction.Prefix))
-		if len(words) == 2 && slices.Contains(decisions, Action(words[0])) {
+		if len(words) == 2 && slices.Contains(decisions, Action(words[0])) && !correction.IsAboutKind(words) {
 			decided[words[1]] = Action(words[0])
 		} else if len(words) > 0 {
 			corrections = append(corrections, correction.Prefix+" "+strings.Join(words, " "))
@@ -103,12 +104,19 @@ func (d *Doubt) offer() {
 		d.Ways = []Way{d.decision(CountThem), d.decision(Swap)}
 	case DoubtAnswers, DoubtDay:
 		d.Ways = []Way{d.decision(CountThem)}
+	case DoubtNumbers:
+		d.Ways = []Way{d.decision(Multiply), d.decision(CountThem)}
 	case DoubtZone:
 		d.Ways = []Way{{Action: UseUTC, Answer: correction.SetZone("UTC")}}
 	case DoubtDayOrder:
 		d.Ways = []Way{{Action: UseDayFirst, Answer: correction.DayFirst}, {Action: UseMonthFirst, Answer: correction.MonthFirst}}
 	}
-	d.Ways = append(d.Ways, d.decision(LeaveOut))
+	leave := d.decision(LeaveOut)
+	if d.Kind == DoubtRoles && d.Question.Kind != "" {
+		// Other lines of the layout may be about attackers, although the example is not.
+		leave.Answer = correction.LeaveOutKind(d.Question.Kind)
+	}
+	d.Ways = append(d.Ways, leave)
 }
 
 // doubtOf returns the doubt that covers a key, or nil.
@@ -128,6 +136,10 @@ func (s *stream) addDoubt(d *Doubt) *Doubt {
 // holdForRoles counts a record without certain roles. It fails if there is no room to ask.
 func (s *stream) holdForRoles(r *assign.Record) bool {
 	q := s.records.Ask(r, s.context.Territory())
+	if counts, isDecided := s.records.Corrections.Counts(q.Kind); isDecided && !counts {
+		s.LeftOut++
+		return true
+	}
 	for key, action := range s.decided {
 		if action == LeaveOut && assign.Covers(key, q.Layout) {
 			s.LeftOut++
@@ -167,6 +179,10 @@ func (s *stream) decide(row *Row, text string, again bool) Action {
 	for _, kind := range kinds {
 		// Only a correction says what the zone or the order is.
 		decided := s.decided[string(kind)]
+		if decided == Multiply && kind == DoubtNumbers {
+			row.Count = max(row.Count, row.leading)
+			continue
+		}
 		if (decided == CountThem || decided == Swap) && kind != DoubtZone && kind != DoubtDayOrder {
 			if decided == Swap {
 				action = Swap

@@ -65,6 +65,8 @@ type Flood struct {
 	Untargeted uint64
 	// OwnOfProxies has the proxies that have also made requests of their own, which do not count.
 	OwnOfProxies []netip.Addr
+	// Repeating counts the lines of unknown kinds that were left out because they add no source.
+	Repeating int
 
 	pairs  []pair
 	course course
@@ -121,6 +123,7 @@ func ReadFlood(ctx context.Context, file io.Reader, o FloodOptions) (*Flood, err
 	}
 	c.log.Summary = *summary
 	c.log.leaveOutProxies()
+	c.log.askAboutKinds()
 	c.log.sumTargets()
 	return c.log, nil
 }

@@ -21,7 +21,8 @@ import (
 // What a record lacks, it supplies from the other lines, the territory and the clock, and marks as
 // a guess. What is there and was not understood, it leaves out (judge_unread.go). Where two
 // readings remain, the row has a problem for a person to settle. Prose around records gives no row
-// (judge_prose.go). What a mail only claims is a question (judge_mail.go).
+// (judge_prose.go). What a mail only claims is a question (judge_mail.go), and so is a line that
+// may be about a server which we called (judge_kinds.go).
 //
 // If the record does not state a value and the row has a wrong one, fix it here: judge_time.go for
 // a day, a year or a zone, judge_ends.go for a direction or the side of a port, judge_replies.go
@@ -113,7 +114,7 @@ func judgeRows(c Context, doc *assign.Document) (*verdict, *values.Problem) {
 		return nil, wrong
 	}
 	used := map[string]bool{}
-	for _, row := range j.withoutReplies(rows) {
+	for _, row := range j.settleKinds(j.withoutReplies(rows)) {
 		if used[row.Source], used[row.Target] = true, true; !j.doc.Corrections.Dropped[row.Key] {
 			j.Rows = append(j.Rows, row)
 		}
@@ -269,6 +270,7 @@ func (j *judge) rowsOf(r *assign.Record) (rows []Row, wrong *values.Problem) {
 		if r.Exact == nil {
 			j.placePort(row, r)
 		}
+		row.kind, row.leading = j.kindOf(row, r), r.Leading
 		if row.Open = cmp.Or(row.Open, openTime); row.Open != nil {
 			row.Open.Line = r.Line
 		}

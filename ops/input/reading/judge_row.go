@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -19,10 +20,18 @@ type Row struct {
 	// offers to complete the row. It is true without an answer too, so it may be signed.
 	Unread []*values.Problem
 
+	kind    assign.LineKind
+	leading uint64 // see assign.Record.Leading
+
 	answer  bool // the line shows an answer, and nobody has said which end is the source
 	swapped bool // a person has reversed the direction of the line
 	// openTime is what a person must settle about the time, even if Open is about the direction.
 	openTime *values.Problem
+}
+
+// IsUnproven reports whether a person must read the row's line, and say whether it shows an attack.
+func (r *Row) IsUnproven() bool {
+	return r.Open != nil && (r.Open.Cause == values.InMail || r.Open.Cause == values.MayBeCalled)
 }
 
 // Drop returns the correction that leaves the row out.

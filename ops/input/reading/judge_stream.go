@@ -20,6 +20,8 @@ const (
 	DoubtZone      DoubtKind = "zone"      // in which zone are the times?
 	DoubtDayOrder  DoubtKind = "day-order" // does the day or the month come first?
 	DoubtDay       DoubtKind = "day"       // is the day right that the lines do not state?
+	DoubtUnlisted  DoubtKind = "like"      // has the address connected, or have we called it?
+	DoubtNumbers   DoubtKind = "numbers"   // is the number before each line its count?
 )
 
 // streamJudge is [judgeRows] for a log that comes in batches. It never pairs an answer with its
@@ -97,6 +99,9 @@ func (r *Row) Doubts() (list []DoubtKind) {
 		list = append(list, DoubtDayOrder)
 	} else if has(values.TimeElsewhere) || r.Guessed&values.GuessedDay != 0 {
 		list = append(list, DoubtDay)
+	}
+	if r.leading != 0 && (r.Guessed&values.NoTime == 0 || list != nil) {
+		list = append(list, DoubtNumbers)
 	}
 	return list
 }

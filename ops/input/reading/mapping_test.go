@@ -56,7 +56,7 @@ func TestOnlyOneReadingIsTaken(t *testing.T) {
 		"Gateway: $C", "local_ip=$A n=1", "src=$A local_ip=$B",
 		"login of src=$C dst=$B from $A", `{"client_ip":"$A, $C"}`, `{"a":{"ip":"$A"},"b":{"ip":"$B"}}`,
 		`{"src":"$A","time":1773480413,"timestamp":1773484013}`, `{"src":"$A","expires":"2026-03-01T00:00:00Z"}`,
-		at + "mail: greeting from $A: HELO $B", at + "relay $B:25 $A:40112", at + "ban $A 600", "7,1000000103,drop,in,$A,x",
+		at + "mail: greeting from $A: HELLO $B", at + "relay $B:25 $A:40112", at + "ban $A 600", "7,1000000103,drop,in,$A,x",
 		`{"date":"2026-03-14","hms":"09:26:53","src":"$A"}`, at + "$A GET dst=$B",
 		`$C - - [14/Mar/2026:09:26:53 +0000] "GET /" 200 5 "-" "curl" "$A"`,
 		at + "ban from $A ends 2026-03-15 10:00:00Z",

@@ -53,6 +53,8 @@ func waysOn(read *Result, err error) (line int, corrections []string) {
 		return row.Line, []string{row.Confirm(), row.Swap()}
 	case row.Open.Cause == values.InMail:
 		return row.Line, []string{row.Confirm(), row.Drop()}
+	case row.Open.Cause == values.MayBeCalled:
+		return row.Line, []string{row.KeepKind(), row.DropKind()}
 	case row.Open.Cause == values.DayOrMonth:
 		return row.Line, []string{correction.DayFirst, correction.MonthFirst}
 	case row.Open.Cause == values.TimeElsewhere:

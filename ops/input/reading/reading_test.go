@@ -26,7 +26,7 @@ var (
 	contract = strings.NewReplacer("198.51.100.7", "A", "198.51.100.8", "C", "203.0.113.9", "B", "203.0.113.10", "D",
 		"observed ", "", "2026-", "", ".000Z", "", " -> ", ">")
 	causes = []string{"unreadable", "day or month", "direction", "zone", "period", "end", "cells", "mail", "parts", "rows", "date",
-		"time elsewhere", "mapping", "port", "in mail"}
+		"time elsewhere", "mapping", "port", "in mail", "called", "count"}
 )
 
 // summary returns the rows of a text in short. A letter after "?" stands for each guess.

@@ -3,6 +3,7 @@ package reading
 import (
 	"context"
 	"io"
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -41,6 +42,8 @@ type Summary struct {
 	// Proxies has the addresses that pass on requests of others. Their own requests, such as health
 	// checks, have been yielded before that was known, and must not count.
 	Proxies map[netip.Addr]bool
+
+	kinds []*heldKind // their lines are in Held; only a count of the others tells which to ask about
 }
 
 // UnreadLine is a line that gave no observation.
@@ -61,6 +64,7 @@ const (
 type stream struct {
 	Summary
 	forwarding
+	held    heldKinds
 	records *assign.Stream
 	judge   *streamJudge
 	context Context
@@ -88,6 +92,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 	}
 	s := &stream{records: records, judge: newStreamJudge(o.Context), context: o.Context, yield: yield, decided: decided}
 	s.linesOf = map[netip.Addr]int{}
+	s.held.byName = map[string]*heldKind{}
 	var batch []string
 	var cut *UnreadLine
 	for ended := false; !ended; {
@@ -124,6 +129,7 @@ func Stream(ctx context.Context, log io.Reader, o StreamOptions, yield func(hotl
 	}
 	s.Marks = records.Marks
 	s.Proxies = s.proxies()
+	s.kinds = slices.Collect(maps.Values(s.held.byName))
 	return &s.Summary, nil
 }
 
@@ -204,7 +210,18 @@ func (s *stream) judgeRecord(r *assign.Record) (read bool, _ error) {
 	var counted, held, leftOut bool
 	for i := range rows {
 		row := &rows[i]
-		action := s.decide(row, r.Text, held)
+		action := LeaveOut
+		counts, isDecided := s.records.Corrections.Counts(row.kind.Name)
+		if counts || !isDecided {
+			action = s.decide(row, r.Text, held)
+		}
+		isUnproven := row.kind.Name != "" && !isDecided && action != LeaveOut
+		if isUnproven && (action == "" || row.Guessed&values.NoTime == 0) {
+			if !s.held.hold(row, s.records.TextOf(r.Line), action != "" && !held) {
+				continue
+			}
+			action = ""
+		}
 		if action == Swap {
 			row.TrafficRow = row.Reversed()
 		}

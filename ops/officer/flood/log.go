@@ -152,6 +152,7 @@ func (l *Log) Describe(f *words.Formatter) []string {
 	}
 	texts = appendCount(texts, f.Book, "write.flood-outside", l.Outside)
 	texts = appendCount(texts, f.Book, "write.flood-left-out", l.LeftOut)
+	texts = appendCount(texts, f.Book, "write.flood-repeating", l.Repeating)
 	if l.OwnOfProxies != nil {
 		texts = append(texts, f.Text("write.flood-proxies", "list", joinTargets(seq.Map(l.OwnOfProxies, netip.Addr.String))))
 	}
@@ -191,8 +192,9 @@ var (
 		reading.DoubtRoles: "write.flood-ask-roles", reading.DoubtAnswers: "write.flood-ask-answers",
 		reading.DoubtDirection: "write.flood-ask-direction", reading.DoubtOutgoing: "write.flood-ask-outgoing",
 		reading.DoubtZone: "write.flood-ask-zone", reading.DoubtDayOrder: "write.flood-ask-order",
-		reading.DoubtDay: "write.flood-ask-day"}
-	actionTexts = map[reading.Action]codebook.Key{reading.LeaveOut: "write.flood-leave-out",
+		reading.DoubtDay: "write.flood-ask-day", reading.DoubtUnlisted: "write.flood-ask-like",
+		reading.DoubtNumbers: "write.flood-ask-numbers"}
+	actionTexts = map[reading.Action]codebook.Key{reading.LeaveOut: "write.flood-leave-out", reading.Multiply: "write.flood-multiply",
 		reading.UseDayFirst: "write.row-day-first", reading.UseMonthFirst: "write.row-month-first"}
 )
 
@@ -259,6 +261,9 @@ func describeWay(f *words.Formatter, d *reading.Doubt, way reading.Way) string {
 	case reading.CountThem:
 		if d.Kind == reading.DoubtDay {
 			return f.Text("write.flood-count-day", "time", f.Clock(d.Row.First))
+		}
+		if d.Kind == reading.DoubtNumbers {
+			return f.Text("write.flood-count-once")
 		}
 		source = cmp.Or(way.Source, source)
 	default:

@@ -108,6 +108,10 @@ func PasteFailure(p *values.Problem) error {
 		return fault.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
 	case values.InMail:
 		return fault.SayWrong(schema.Observation, "row-in-mail", args...)
+	case values.MayBeCalled:
+		return fault.SayWrong(schema.Observation, "row-called", args...)
+	case values.NoCount:
+		return fault.SayWrong(schema.Observation, "row-count", args...)
 	case values.WrongMapping:
 		return fault.SayWrong(schema.Observation, "rows-map", "text", prose.OneLine(p.Text))
 	case values.TooManyRows:

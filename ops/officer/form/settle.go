@@ -133,6 +133,10 @@ func (d *PasteDialogue) correct(text *string, row *reading.Row) error {
 	case values.Direction:
 		options = []Choice{option(row.Confirm(), row.Direction(false)), option(row.Swap(), row.Direction(true)),
 			option(row.Drop(), b.Text("write.row-drop"))}
+	case values.MayBeCalled:
+		question = "write.row-ask-called"
+		options = []Choice{option(row.KeepKind(), b.Text("write.row-keep-kind")),
+			option(row.DropKind(), b.Text("write.row-drop-kind"))}
 	case values.DayOrMonth:
 		options = []Choice{option(correction.DayFirst, b.Text("write.row-day-first")),
 			option(correction.MonthFirst, b.Text("write.row-month-first"))}

@@ -138,8 +138,8 @@ func (s *Asker) readForAct(k hotline.Kind, answers form.Answers) (_ *reading.Res
 	if err != nil {
 		return new(reading.Result), as, false
 	}
-	isClaim := func(row reading.Row) bool { return row.Open != nil && row.Open.Cause == values.InMail }
-	unsure = read.Unassigned != nil || slices.ContainsFunc(read.Rows, isClaim)
+	isUnproven := func(row reading.Row) bool { return row.IsUnproven() }
+	unsure = read.Unassigned != nil || slices.ContainsFunc(read.Rows, isUnproven)
 	if k != 0 {
 		return read, as, unsure
 	}

@@ -12,6 +12,9 @@
 //
 // The ends that are proposed for a web request follow its layout (request.go).
 //
+// An address that a client has only named is neither end (claims.go). A line of an unknown log may
+// be about a server that its program has called, so it has a kind to ask about (kind.go).
+//
 // A single address is the source, unless its name says otherwise. A further one, such as sensor_ip,
 // is used only if its name gives it a role. Quoted text, such as a request or a user agent, gives
 // no count, protocol or port, because a client can forge it. The port 22,443 may be a list, so it
@@ -33,6 +36,7 @@ package assign
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
@@ -119,6 +123,9 @@ func (d *reader) read(p split.Part) *values.Problem {
 	if d.Marks.Add(p.Marks); p.Problem != nil {
 		return p.Problem
 	}
+	if p.Leading.Number != 0 {
+		defer d.applyLeading(p.Leading, len(d.Records))
+	}
 	switch p.Shape {
 	case split.Rule:
 		d.readRule(p)
@@ -148,6 +155,18 @@ func (d *reader) read(p split.Part) *values.Problem {
 		return d.readLoose(p)
 	}
 	return nil
+}
+
+// applyLeading gives the number before a line to its records, which begin at an index.
+func (d *reader) applyLeading(l split.Leading, from int) {
+	for _, r := range d.Records[from:] {
+		if r.Line == d.line && r.Exact == nil && l.IsCount {
+			r.Count = l.Number * min(max(r.Count, 1), 1<<20) // The product must fit into a row.
+		} else if r.Line == d.line {
+			r.Leading = l.Number
+			values.AddName(&d.Unused, strconv.FormatUint(l.Number, 10))
+		}
+	}
 }
 
 // readRule ends a form that is complete, and with an empty line a list.

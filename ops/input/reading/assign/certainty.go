@@ -32,6 +32,8 @@ func (r *Record) settleEnds(v *split.Record) (certain bool) {
 			rivals = append(rivals, m) // A person who calls a column "host" lists hosts.
 		case m.Kind != field.Other && m.Kind != field.Address, !known.lacksAny(m.Found):
 		case l == field.Bystander && (hasSource || !hasTarget): // Beside a target alone, "origin" may be the source.
+		case hasSource && m.Whole && field.NamesConnected(m.Name) && l != field.FarEnd: // as in socket_ip
+			rivals = append(rivals, m)
 		case hasSource && hasTarget && l != field.ClaimsSource && l != field.ClaimsTarget:
 		case hasSource && !hasTarget && m.Kind == field.Other && (l == field.Neutral || l == field.FarEnd) && !isBare:
 		default:
@@ -71,7 +73,7 @@ func hasBareSource(v *split.Record) bool {
 // takeLone makes the only address of a record its source, unless its name says otherwise.
 func (r *Record) takeLone(m split.Field) bool {
 	if !m.Whole || len(m.Found) != 1 || m.Found[0].Broken || m.Found[0].Slash != "" || field.LeanOf(m.Name) < field.Neutral ||
-		strings.HasSuffix(m.Key, "value") { // In MISP and STIX, another field says what the value is.
+		field.NamesForwarded(m.Key) || strings.HasSuffix(m.Key, "value") { // In MISP and STIX, another field says what the value is.
 		return false
 	}
 	lone := m.Found[0].End

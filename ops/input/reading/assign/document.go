@@ -85,6 +85,12 @@ type Record struct {
 	Unassigned bool
 	// Further has the fields that a person has added to its source or its target.
 	Further Assignment
+	// Kind is set if the record does not prove that its source has connected. SeenKind is the name of
+	// the kind that a person saw when they gave the roles.
+	Kind     LineKind
+	SeenKind string
+	// Leading is a number before the line that may be its count.
+	Leading uint64
 
 	LoosePort  uint16              // a port under a name that is not known
 	Connection string              // the number that a firewall has given it

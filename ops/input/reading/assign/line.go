@@ -26,7 +26,15 @@ func (d *reader) readLine(line string) *values.Problem {
 	pairs := split.Pairs(line, d.Names)
 	v, format := splitFormat(line)
 	// A format's pattern must not match within the value of a field.
-	if pairs != nil && (v == nil || !strings.HasPrefix(pairs.Around, v.Around)) {
+	if v != nil && pairs != nil && !strings.HasPrefix(pairs.Around, v.Around) {
+		v = nil
+	}
+	if v == nil { // A format knows where its client's text is.
+		if own := d.withoutClaims(line); own != line {
+			line, pairs = own, split.Pairs(own, d.Names)
+		}
+	}
+	if pairs != nil && v == nil {
 		return d.readFields(pairs)
 	} else if d.isOverruled(line) {
 		if done, wrong := d.readMapped(d.numbered(line), d.line); done {
@@ -62,6 +70,10 @@ func (d *reader) readLine(line string) *values.Problem {
 	}
 	if d.hasDirection && !r.hasArrow() {
 		r.Way |= field.Unclear // The line may be a row whose cells could not be told apart.
+	}
+	isConnection := r.hasArrow() && len(r.Sources)+len(r.Targets)+len(r.Plain) > 1
+	if !r.Prose && !isConnection {
+		r.Kind = kindOfLine(r.Record, line)
 	}
 	d.add(r.Record, line)
 	d.NoteUnusedAddresses(strings.Join(r.aside, " "))
@@ -125,7 +137,7 @@ type lineRecord struct {
 // parseLine reads a line by its arrows and its words.
 func parseLine(line string, names field.Names) (*lineRecord, *values.Problem) {
 	r, whole := &lineRecord{Record: new(Record), names: names}, line
-	line, wrong := values.WithWholePorts(r.withoutQuotations(line))
+	line, wrong := values.WithWholePorts(values.WithWholeCounts(r.withoutQuotations(line)))
 	if wrong != nil {
 		return nil, wrong
 	}
@@ -148,6 +160,7 @@ func parseLine(line string, names field.Names) (*lineRecord, *values.Problem) {
 	r.readSyslogHost(line)
 	r.readNames()
 	r.readArrows()
+	r.readCollectorsPrefix(line)
 	r.readNumbers()
 	r.readProtocol()
 	r.Zone = cmp.Or(r.Zone, values.ZoneOfLine(rest, r.First.HasClock))
@@ -183,6 +196,22 @@ func (r *lineRecord) readSyslogHost(line string) {
 	host := r.at(i)
 	if after := r.words[host.To:]; host.Port == 0 && (r.at(i-1).kind == stampToken && syslogTag().MatchString(after) ||
 		strings.HasPrefix(after, "->/")) {
+		host.kind = usedToken
+		r.setAside(line[host.Mention.From:host.Mention.To])
+	}
+}
+
+// readCollectorsPrefix keeps an address out of the row if it stands before both ends of an arrow.
+// A collector of logs writes the device's address there, in a layout of its own.
+func (r *lineRecord) readCollectorsPrefix(line string) {
+	has := func(role field.Kind) bool {
+		return slices.ContainsFunc(r.tokens, func(t token) bool { return t.kind == addressToken && t.role == role })
+	}
+	i := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken })
+	host := r.at(i)
+	isBeforeWords := r.at(i+1).kind == wordToken || r.at(i+1).kind == stampToken
+	if i >= 0 && host.role == field.Other && host.Port == 0 && isBeforeWords && r.First.HasClock && r.hasArrow() &&
+		has(field.Source) && has(field.Target) {
 		host.kind = usedToken
 		r.setAside(line[host.Mention.From:host.Mention.To])
 	}

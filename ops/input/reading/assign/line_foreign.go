@@ -15,8 +15,9 @@ import (
 // Patterns with \x00 are for text in which fillers stand for the addresses.
 
 var (
-	// syslogTag matches the program's name that follows the host in a line of syslog.
-	syslogTag = lazy.Regexp(`^ +(?:: )?[%A-Za-z][\w.,/()-]*(?:\[\d+\])?: `)
+	// syslogTag matches the program's name that follows the host in a line of syslog, or a router's
+	// list of topics.
+	syslogTag = lazy.Regexp(`^ +(?:(?:: )?[%A-Za-z][\w.,/()-]*(?:\[\d+\])?:|[a-z,]+,(?:info|warning|error|critical|debug)[a-z,]*) `)
 	// path matches the target of a request, the path of a URL, and a path that stands alone.
 	path = lazy.Regexp(`\b(?:GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH) (/\S*)|://[^\s/"]+(/[^\s,;|"\x00]+)|` +
 		`[^\d\s\x00] +(/\pL[^\s,;|"\x00]*)(?:\s|$)`)

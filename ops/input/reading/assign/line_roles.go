@@ -3,6 +3,7 @@ package assign
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/input/reading/field"
@@ -173,7 +174,8 @@ func (r *lineRecord) readArrows() {
 			continue
 		}
 		left, right := field.Source, field.Target
-		if back := strings.ContainsAny(t.text, "<←⇐⟵↔"); back && strings.ContainsAny(t.text, forwardHeads) {
+		if back := strings.ContainsAny(t.text, "<←⇐⟵↔"); back && strings.ContainsAny(t.text, forwardHeads) ||
+			mayLookReversed(t.text, r.words) {
 			r.TwoWay = true
 			continue
 		} else if back {
@@ -193,6 +195,13 @@ func (r *lineRecord) readArrows() {
 			r.extendRole(i, 1)
 		}
 	}
+}
+
+// mayLookReversed reports whether an arrow may point the other way on a screen. Beside Arabic or
+// Hebrew, addresses can run from right to left. Screens then turn ">" round, but no sign like "→".
+func mayLookReversed(arrow, line string) bool {
+	return !strings.ContainsAny(arrow, "<>") &&
+		strings.ContainsFunc(line, func(r rune) bool { return unicode.In(r, unicode.Arabic, unicode.Hebrew) })
 }
 
 // extendRole gives the role of the address at i to the others of its list.

@@ -32,6 +32,8 @@ type mapping struct {
 	chosen bool     // the mapping came with its layout, from a desk that showed the record
 	marks  []string // of a format
 
+	seenKind string // the kind of the line of a log that the person saw, if it had one
+
 	further Assignment // the fields that share an end with the one in keys
 }
 
@@ -48,6 +50,9 @@ func parseMapping(text string) (*mapping, *values.Problem) {
 		f := roleNames[role]
 		if _, twice := m.keys[f]; role == "layout" {
 			m.layout, m.chosen = names, true
+			continue
+		} else if role == "like" {
+			m.seenKind = strings.ReplaceAll(names, "+", ",")
 			continue
 		} else if !ok || twice || f == field.Other {
 			return nil, values.NewProblem(values.WrongMapping, cmp.Or(pair, text))

@@ -58,9 +58,12 @@ type Question struct {
 
 	// Layout names the records that one answer serves, and names the set of their fields' names.
 	Layout, Names string
-	record        *Record
-	all           *split.Record
-	request       request
+	// Kind is the name of the [LineKind] of a log's line that has one address, or "".
+	Kind string
+
+	record  *Record
+	all     *split.Record
+	request request
 }
 
 // IsLikely reports whether the names and the networks suggest which address is which.
@@ -77,6 +80,9 @@ func (d *Document) Ask(r *Record, t Territory) *Question {
 	}
 	q := newQuestion(d.offered(v))
 	q.Line, q.record = r.Line, r
+	if addresses := q.For("source"); len(addresses) == 1 {
+		q.Kind = q.kindWith(Assignment{"source": addresses[0].Name})
+	}
 	n, within := formatOf(v)
 	if f := doubtedFormat(v, n, within); f != nil {
 		q.Proposed = q.withRoles(f.likely, within)
@@ -338,11 +344,26 @@ func (q *Question) Answer(a Assignment) string {
 			pairs = append(pairs, furtherPrefix+string(end)+"="+names)
 		}
 	}
+	if kind := q.kindWith(a); kind != "" {
+		pairs = append(pairs, "like="+strings.ReplaceAll(kind, ",", "+"))
+	}
 	layout := q.Layout
 	if q.all.IsLog && strings.Contains(a["source"]+a["target"], partMark) {
 		layout = logLayoutOf(q.all, true)
 	}
 	return correction.MapPrefix + strings.Join(append(pairs, "layout="+layout), ",")
+}
+
+// kindWith returns the kind that a log's line has with some roles, or "". One layout may serve
+// clients and called servers alike, so the answer vouches only for this kind.
+func (q *Question) kindWith(a Assignment) string {
+	i := slices.IndexFunc(q.Fields, func(x Field) bool { return x.Name == a["source"] })
+	if !q.all.IsLog || i < 0 || a["target"] != "" {
+		return ""
+	}
+	r := &Record{formatted: q.all.OwnText != ""}
+	r.Sources = []values.End{q.Fields[i].end}
+	return kindOfFields(r, q.all).Name
 }
 
 // Answers returns the likely answer. If the roles are open, it returns each way of reading a web

@@ -107,7 +107,7 @@ func (q *Question) markForwardedNames() {
 		if isPosition(name) {
 			name = name[:max(strings.LastIndexByte(name, '.'), 0)]
 		}
-		return field.NamesForwarded(split.KeyOf(name)) && field.LeanOf(name) >= field.Neutral
+		return x.named == field.Forwarded || field.NamesForwarded(split.KeyOf(name)) && field.LeanOf(name) >= field.Neutral
 	})
 }
 

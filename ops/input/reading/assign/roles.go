@@ -18,6 +18,7 @@ import (
 
 // readFields adds the record in some fields.
 func (d *reader) readFields(v *split.Record) *values.Problem {
+	d.removeClaims(v)
 	if done, wrong := d.readMapped(v, d.line); done {
 		return wrong
 	}
@@ -26,8 +27,12 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	}
 	r := &Record{Named: true, fields: v}
 	d.readSensorFormat(r, v)
-	roles := &split.Record{Fields: slices.Clone(v.Fields), Around: v.Around, Table: v.Table, HasSiblings: v.HasSiblings}
 	n, within := formatOf(v)
+	if n < 0 && !r.ByFormat {
+		preferConnected(v)
+	}
+	hasRivalPort := preferClientPort(v)
+	roles := &split.Record{Fields: slices.Clone(v.Fields), Text: v.Text, Around: v.Around, Table: v.Table, HasSiblings: v.HasSiblings}
 	if n >= 0 {
 		namedMappings()[n].apply(roles, within)
 		d.leaveOutNetworks(roles)
@@ -54,13 +59,14 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	switch {
 	case !r.HasAddress() && (!slices.ContainsFunc(v.Fields, split.Field.HasAddress) || hasEmptyEnds(v)):
 		d.Skip(d.line)
-	case !certain, asks, doubtedFormat(v, n, within) != nil, n < 0 && !r.ByFormat && (!r.settleEnds(roles) || rivalTime(roles) != ""),
+	case !certain, asks, hasRivalPort, doubtedFormat(v, n, within) != nil, n < 0 && !r.ByFormat && (!r.settleEnds(roles) || rivalTime(roles) != ""),
 		!r.settleTime(roles, n >= 0), r.hasRivalAround(v.Around):
 		d.add(&Record{Named: true, fields: v, Unassigned: true}, v.Text)
 		return nil
 	default:
 		if n < 0 && !r.ByFormat {
 			r.takeLoosePort(roles)
+			r.Kind = kindOfFields(r, roles)
 		}
 		d.add(r, v.Text)
 		if r.addressesOfEnds().lacksAny(split.AddressesAround(v.Around)) {
@@ -144,6 +150,9 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 		if v.Words { // as for a line that needs no mapping
 			_, rest, _ := values.FindStamps(cmp.Or(v.OwnText, v.Text))
 			r.Zone = values.ZoneOfLine(rest, r.First.HasClock)
+		}
+		if m.seenKind != "" || !d.isStream {
+			r.Kind, r.SeenKind = kindOfFields(r, v), m.seenKind
 		}
 		d.add(r, v.Text)
 	}
@@ -244,7 +253,7 @@ func hasEmptyEnds(v *split.Record) bool {
 func keepNear(v *split.Record, ends ...int) {
 	for i := range v.Fields {
 		m := &v.Fields[i]
-		if m.Object != "" && !m.Kind.IsAddress() && m.Kind != field.Direction &&
+		if m.Object != "" && !m.Kind.IsAddress() && m.Kind != field.Direction && m.Kind != field.Forwarded &&
 			!slices.ContainsFunc(ends, func(e int) bool { return e >= 0 && strings.HasPrefix(v.Fields[e].Object, m.Object) }) {
 			m.Kind = field.Other
 		}
@@ -289,6 +298,10 @@ func (d *reader) setValues(r *Record, v *split.Record) (certain bool, wrong *val
 		default:
 			used, wrong = r.Set(f, m.Value, &d.Marks)
 			taken[f] = m.Value
+		}
+		// In a flood, a busy source would pass for a visitor if its line counted once.
+		if wrong != nil && m.Kind == field.Count && values.IsDigit(m.Value[0]) && (v.Table || d.isStream) {
+			return false, values.NewProblem(values.NoCount, m.Value)
 		}
 		// Programs also use these names for durations and for words.
 		if wrong != nil && (v.Table || wrong.Cause != values.Unreadable || m.Kind.IsAddress() || m.Kind.IsPort() && values.IsDigit(m.Value[0])) {

@@ -114,7 +114,8 @@ func (s *Stream) readPart(i int) (next int) {
 	s.noteProblem(wrong)
 	if p.Shape == split.Header {
 		clear(s.layouts) // The same cells may now mean other things.
-	} else if wrong == nil && !inForm && p.Line == p.Last && len(s.Records) == before+1 && len(p.Records) < 2 {
+	} else if wrong == nil && !inForm && p.Line == p.Last && len(s.Records) == before+1 && len(p.Records) < 2 &&
+		p.Leading.Number == 0 {
 		s.learn(s.Records[before], s.Lines[i], p.Shape)
 	}
 	return next

@@ -70,6 +70,20 @@ func ForwardedIn(line string) Forwarded {
 	return ""
 }
 
+// kindPrefix begins the word for a kind of line in a correction.
+const kindPrefix = "like:"
+
+// CountKind returns the correction by which the lines of a kind are about an attacker.
+func CountKind(name string) string { return Prefix + " count " + kindPrefix + name }
+
+// LeaveOutKind returns the correction that leaves out the lines of a kind.
+func LeaveOutKind(name string) string { return Prefix + " leave-out " + kindPrefix + name }
+
+// IsAboutKind reports whether the words of a correction are those of one of these two.
+func IsAboutKind(words []string) bool {
+	return len(words) == 2 && values.HasWord("count leave-out", words[0]) && strings.HasPrefix(words[1], kindPrefix)
+}
+
 // LinksOffered is the line by which a terminal remembers that it has offered the text's links.
 const LinksOffered = Prefix + " links offered"
 
@@ -127,12 +141,27 @@ type Set struct {
 	Directions map[string]bool
 	Dropped    map[string]bool
 	Times      map[string]bool // whether a time in another line is that of the rows
+
+	kinds map[string]bool // whether the lines of a kind count
+}
+
+// Counts returns what a person has decided about a kind of line. An answer that has only the first
+// words of its name serves too, and the longest counts.
+func (c *Set) Counts(kind string) (counts, decided bool) {
+	for kind != "" {
+		if counts, decided = c.kinds[kind]; decided {
+			return counts, true
+		}
+		kind = kind[:max(strings.LastIndexByte(kind, ','), 0)]
+	}
+	return false, false
 }
 
 // Read adds one line.
 func (c *Set) Read(line string) *values.Problem {
 	if c.Dropped == nil {
 		c.Directions, c.Dropped, c.Times = map[string]bool{}, map[string]bool{}, map[string]bool{}
+		c.kinds = map[string]bool{}
 	}
 	words := strings.Fields(strings.TrimPrefix(line, Prefix))
 	switch plain := Prefix + " " + strings.Join(words, " "); {
@@ -161,6 +190,8 @@ func (c *Set) Read(line string) *values.Problem {
 		// These were read before the records.
 	case len(words) > 0 && values.HasWord("use ignore", words[0]):
 		c.Times[strings.Join(words[1:], " ")] = words[0] == "use"
+	case IsAboutKind(words):
+		c.kinds[strings.TrimPrefix(words[1], kindPrefix)] = words[0] == "count"
 	case len(words) == 2 && words[0] == "drop":
 		c.Dropped[words[1]] = true
 	case len(words) == 4 && words[0] == "direction" && words[2] == "->":

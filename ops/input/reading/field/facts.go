@@ -154,10 +154,7 @@ func (r *Facts) Set(f Kind, value string, marks *values.Marks) (used bool, wrong
 		}
 		r.Protocol = values.Protocol(m[1])
 	case f == Count:
-		if millions, ok := strings.CutSuffix(value, " M"); ok && values.ScaledNumber().MatchString(millions) {
-			value = strings.Replace(millions, ".", "", 1) + "00000"
-		}
-		if r.Count, used = values.ParseWholeNumber(value, 53); !used {
+		if r.Count, used = values.ParseCount(value, 53); !used {
 			return false, values.NewProblem(values.Unreadable, value)
 		}
 	case f == Forwarded:

@@ -94,7 +94,7 @@ var fieldNames = []struct {
 		`dateetheure|datum|zeit|uhrzeit|début|inicio|дата|время|датаивремя|начало|日期|时间|开始时间|التاريخ|الوقت`)},
 	{Protocol, values.Anchored(`(?:ip|l|network)?(?:protocol|proto|transport)(?:transport|name|number|id|identifier)?|pr|prot|` +
 		`protocole|protocolo|protokoll|протокол|协议|البروتوكول`)},
-	{Count, values.Anchored(`(?:event|hit|repeat|attempt)?(?:count|cnt)|events|hits|flows|attempts|countofrecords`)},
+	{Count, values.Anchored(`(?:event|hit|repeat|attempt|request|doc)?(?:count|cnt)|events|hits|flows|attempts|countofrecords`)},
 	{NATSource, values.Anchored(translatedName(`src|source|client`, addressWords+`*`) + `|xsrcipaddrport`)},
 	{NATTarget, values.Anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|xdstipaddrport`)},
 	{NATSourcePort, values.Anchored(translatedName(`s|src|source|client`, `(?:transport)?port`))},

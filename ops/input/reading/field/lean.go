@@ -82,6 +82,25 @@ var forwardedName = lazy.Regexp(`forwarded(?:for|ip)?$|xff|(?:connecting|real|tr
 // address of its client, such as X-Forwarded-For or CF-Connecting-IP.
 func NamesForwarded(key string) bool { return forwardedName().MatchString(key) }
 
+// NamesConnected reports whether a name says that its address is the other end of the socket.
+func NamesConnected(name string) bool {
+	return values.HasAnyWord("socket sock peer remote conn connection connected direct", WordsOfName(name)) &&
+		!values.HasAnyWord("local server upstream backend dst dest destination", WordsOfName(name))
+}
+
+// NamesClient reports whether a name says that its address has begun the connection. A remote
+// address, or one that something came from, may also be that of a server.
+func NamesClient(name string) bool {
+	isEither := values.HasWord("from by remoteaddr", values.LettersOf(strings.ToLower(name)))
+	return !isEither && (Named(name) == Source || LeanOf(name) == ClaimsSource)
+}
+
+// NamesClaim reports whether the key of a field names a text that the client chooses.
+func NamesClaim(key string) bool {
+	return values.HasWord("helo ehlo user username ruser login logname qname rrname query question referer referrer "+
+		"httpreferer useragent httpuseragent sni", key[strings.LastIndexByte(key, '.')+1:])
+}
+
 const (
 	// IngestionWords name the time at which a collector got a record.
 	IngestionWords = "generated received receive ingest ingested ingestion collected indexed index processed"

@@ -53,6 +53,8 @@ type Part struct {
 	// Misfit is set for a line below a header with aligned columns, if it has other cells than
 	// those.
 	Misfit string
+	// Leading is the number before a line outside a table. Text and Records are without it.
+	Leading Leading
 }
 
 // Pair is a line such as "Source: 198.51.100.77".
@@ -96,7 +98,12 @@ func (s *Splitter) PartAt(lines []string, i int) Part {
 	if n == 0 {
 		var title values.Marks
 		title.ReadTitle(strings.TrimSpace(lines[i]))
-		p, n = s.next(lines[i:])
+		if leading, rest := leadingNumber(lines, i); leading.Number != 0 && s.table == nil {
+			p, n = s.next([]string{rest})
+			p.Leading = leading
+		} else {
+			p, n = s.next(lines[i:])
+		}
 		title.Add(p.Marks)
 		p.Marks = title
 	}

@@ -67,6 +67,9 @@ func FindAddresses(text string) (list []Mention, rest string) {
 			continue
 		}
 		m.From, m.To = m.From+from, m.To+from
+		if m.Port == 0 && restOfName().MatchString(text[min(m.From+len(m.Addr.String()), m.To):]) {
+			continue
+		}
 		if isVersion(text, m) {
 			Blank(left, m.From, m.To)
 			continue
@@ -105,6 +108,10 @@ func nextRun(text string, i int) (from, to int) {
 	}
 	return from, to
 }
+
+// restOfName matches what makes the four numbers before it the start of a host's name, as in
+// 9.2.0.192.in-addr.arpa. With a single label, that may be tcpdump's name for a port.
+var restOfName = lazy.Regexp(`^\.[A-Za-z][\w-]*\.[A-Za-z\d]`)
 
 var browser = lazy.Regexp(`(?:Chrome|Chromium|CriOS|Edg[A-Za-z]*|OPR|Opera|Firefox|Safari|Vivaldi|Version|Browser)/$`)
 

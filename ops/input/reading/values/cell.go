@@ -45,12 +45,6 @@ func Port(text string) (uint16, bool) {
 	return uint16(n), ok
 }
 
-// Count reads a count of at most 32 bits, in the same forms.
-func Count(text string) (uint32, bool) {
-	n, ok := ParseWholeNumber(text, 32)
-	return uint32(n), ok
-}
-
 // ScaledNumber matches the number of a size as nfdump shortens it: 1.2 M.
 var ScaledNumber = lazy.Regexp(`^\d+\.\d$`)
 

@@ -36,6 +36,8 @@ const (
 	WrongMapping  // a mapping is malformed, or does not fit the records
 	PortSide      // nothing says whose a port is
 	InMail        // the sender of a mail may have made up the address
+	MayBeCalled   // the address may be that of a server which we called
+	NoCount       // a count is no whole number
 )
 
 // Problem names the part of a line that cannot be read without guessing.
@@ -62,6 +64,8 @@ func (p *Problem) Error() string {
 		WrongMapping:   "the mapping does not fit at %q",
 		PortSide:       "nothing says whose the port %s is",
 		InMail:         "the sender of the mail may have made up %q",
+		MayBeCalled:    "%q may be about a server that was called",
+		NoCount:        "the count %q is no whole number",
 	}[p.Cause], p.Text)
 }
 

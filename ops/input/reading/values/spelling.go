@@ -49,6 +49,7 @@ func WithPlainTimes(text string) string {
 		}
 		return m[1] + " PM" + m[4]
 	})
+	replace(periodOnDial, "am pm a.m p.m", completePeriod)
 	replace(bareOffset, "+ – ‐ ‑", func(m []string) string {
 		if m[5] != "" { // a date or another time
 			return m[0]

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/rota"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 )
@@ -28,7 +29,10 @@ const (
 
 var (
 	valuePattern = lazy.Regexp(`(` + exactPattern + `)|(` + datePattern + `)T?|` + clockPattern + `|` + wordPattern)
-	halfOfDay    = strings.NewReplacer("上午", "AM", "下午", "PM", "ص", "AM", "م", "PM", ".", "", " ", "")
+	// wholeHour matches a time such as "8 PM", and gluedEnd the dash in "8:00 AM-8:00 PM".
+	wholeHour = lazy.Regexp(`(^|[^\pL\pN:.])(\d\d?) ?([AP]\.?M)\b`)
+	gluedEnd  = lazy.Regexp(`(\d ?(?:[AP]\.? ?M\.?|ص|م))-(\d)`)
+	halfOfDay = strings.NewReplacer("上午", "AM", "下午", "PM", "ص", "AM", "م", "PM", ".", "", " ", "")
 )
 
 // row holds the values of one row of a table, by their form.
@@ -47,7 +51,9 @@ func (t *table) newRow(number int, cells []string) row {
 	r := row{number: number, cells: cells}
 	between := 0 // officers after the first time, and before the second
 	for column, cell := range cells {
-		for _, m := range valuePattern().FindAllStringSubmatch(strict.Party(cell), -1) {
+		text := gluedEnd().ReplaceAllString(strict.Party(cell), "$1 - $2")
+		text = wholeHour().ReplaceAllString(text, "$1$2:00$3")
+		for _, m := range valuePattern().FindAllStringSubmatch(text, -1) {
 			switch name := t.names[m[0]]; {
 			case m[1] != "":
 				r.exact = append(r.exact, m[1])
@@ -97,6 +103,10 @@ func (r row) watch(zone *time.Location, a TableAnswers) (w rota.Watch, err error
 	oneDate := len(r.dates) == 1 && len(r.clocks) == 2
 	if r.times() != 2 || len(r.dates) != len(r.clocks) && !oneDate {
 		return w, fault.SayWrong("table", "rota-row-form", "row", r.number)
+	}
+	if oneDate {
+		from, until := values.WithBothHalves(r.clocks[0], r.clocks[1])
+		r.clocks = []string{from, until}
 	}
 	walls := make([]time.Time, len(r.clocks))
 	for i, clock := range r.clocks {

@@ -102,7 +102,7 @@ type pastedRow struct {
 	Protocol             string
 	Count                uint64
 	Open                 bool   // the row cannot be signed without a correction
-	Claim                string // the line of a mail that the officer must judge, or ""
+	Claim                string // the line that the officer must judge, or ""
 	Corrections          []web.Option
 }
 
@@ -150,6 +150,9 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 	open := read.FirstOpen()
 	if t.Question == "" && open != nil && open.Open.Cause == values.InMail {
 		t.Question = r.TranslateFormText("rows-mail")
+	}
+	if t.Question == "" && open != nil && open.Open.Cause == values.MayBeCalled {
+		t.Question = r.TranslateFormText("flood-ask-like")
 	}
 	for n := range read.Rows {
 		// The row that keeps the form from being signed is shown wherever it is.
@@ -334,8 +337,13 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 		offer(row.Open.UseTime(), "write.row-use-time")
 		offer(row.Open.IgnoreTime(), "write.row-ignore-time")
 	}
-	if row.Open != nil && row.Open.Cause == values.InMail {
+	if row.IsUnproven() {
 		x.Claim = prose.OneLine(row.Open.Text)
+	}
+	if row.Open != nil && row.Open.Cause == values.MayBeCalled {
+		offer(row.KeepKind(), "write.row-keep-kind")
+		offer(row.DropKind(), "write.row-drop-kind")
+		return x
 	}
 	if has(ofRoles) || row.Open != nil && row.Open.Cause == values.Direction {
 		offer(row.Confirm(), "write.row-confirm")

@@ -1,0 +1,105 @@
+package reading
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/ops/input/reading/correction"
+	"example.org/hotline/ops/input/reading/values"
+)
+
+// This file asks about the kinds of lines in a log that no known format explains. See
+// [assign.LineKind].
+
+const (
+	// maxKinds limits the kinds that a reading tells apart. The lines of any others are unread.
+	maxKinds = 1024
+	// maxKindDoubts limits those that it asks about at once.
+	maxKindDoubts = 16
+)
+
+// heldKind is a kind of line about which nobody has decided.
+type heldKind struct {
+	Doubt
+	alone   int                   // how many of its lines no other doubt holds
+	sources map[netip.Addr]uint64 // what they would count
+}
+
+// heldKinds collects them for a stream.
+type heldKinds struct {
+	byName  map[string]*heldKind
+	entries int // in the sources of all
+}
+
+// hold counts a row for its kind, and returns false if there is no room for that. isAlone is set if
+// nothing else holds its line.
+func (h *heldKinds) hold(row *Row, text string, isAlone bool) bool {
+	k := h.byName[row.kind.Name]
+	if k == nil && len(h.byName) == maxKinds || h.entries == MaxFloodRows {
+		return false
+	}
+	if k == nil {
+		k = &heldKind{sources: map[netip.Addr]uint64{}}
+		k.Doubt = Doubt{Kind: DoubtUnlisted, Line: row.Line, Text: shortenHeader(text), Row: *row, key: row.kind.Name}
+		k.Ways = []Way{
+			{Action: CountThem, Answer: correction.CountKind(k.key)},
+			{Action: LeaveOut, Answer: correction.LeaveOutKind(k.key)}}
+		h.byName[k.key] = k
+	}
+
+	k.Lines++
+	if isAlone {
+		k.alone++
+	}
+	source, _ := netip.ParseAddr(row.Source)
+	if k.sources[source] == 0 {
+		h.entries++
+	}
+	k.sources[source] = sum(k.sources[source], max(row.Count, 1))
+	return true
+}
+
+// shortenHeader is [values.Shorten] for a line without the time at its start. The officer must see
+// the message to judge it.
+func shortenHeader(line string) string {
+	if stamps, _, _ := values.FindStamps(line); len(stamps) > 0 && stamps[0].From == 0 {
+		line = line[stamps[0].To:]
+	}
+	return values.Shorten(line)
+}
+
+// askAboutKinds keeps the doubts about the largest kinds that would add a source: one that the other
+// lines do not count as often. The lines of a kind that adds none stay out without a question. They
+// could at most double a count, or make an attacker of a server that we called and that called us.
+func (l *Flood) askAboutKinds() {
+	if len(l.kinds) == 0 {
+		return
+	}
+	counted := map[netip.Addr]uint64{}
+	for _, p := range l.pairs {
+		counted[p.source] = sum(counted[p.source], p.count)
+	}
+
+	slices.SortFunc(l.kinds, func(a, b *heldKind) int { return cmp.Or(b.Lines-a.Lines, a.Line-b.Line) })
+	asked := 0
+	for _, k := range l.kinds {
+		if !k.addsTo(counted) {
+			l.Held -= k.alone
+			l.Repeating += k.alone
+		} else if asked < maxKindDoubts {
+			l.Doubts = append(l.Doubts, &k.Doubt)
+			asked++
+		}
+	}
+	l.kinds = nil
+}
+
+func (k *heldKind) addsTo(counted map[netip.Addr]uint64) bool {
+	for source, n := range k.sources {
+		if n > counted[source] {
+			return true
+		}
+	}
+	return false
+}
