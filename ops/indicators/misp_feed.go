@@ -71,6 +71,7 @@ func (o FeedOptions) MergeCase(id string, reports []Report, modified time.Time) 
 	for i := range earlier {
 		e.supersede(&earlier[i])
 	}
+	e.Tags = reattachReturnedTags(e.Tags)
 	e.Published = o.Published
 	return e.feedFiles()
 }

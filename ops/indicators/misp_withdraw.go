@@ -103,6 +103,23 @@ func supersedeTags(tags, earlier []mispTag) []mispTag {
 	return tags
 }
 
+// reattachReturnedTags puts a deletion before each tag of an event that is in force again. MISP may
+// hold that tag as a former one, and an update leaves an attached tag local. It applies an event's
+// tags in order, so it now detaches the tag and attaches an ordinary one. Its first fetch takes
+// only the first entry of a name, so the deletion must not be local.
+//
+// Attributes need no such entry, and would lose the tag by it: MISP 2.5 updates their tags, and
+// applies deletions last.
+func reattachReturnedTags(tags []mispTag) (list []mispTag) {
+	for _, t := range tags {
+		if !t.Deleted && t.Relationship != nil {
+			list = append(list, mispTag{Name: t.Name, Deleted: true})
+		}
+		list = append(list, t)
+	}
+	return list
+}
+
 func hasTag(tags []mispTag, name string) bool {
 	return slices.ContainsFunc(tags, func(t mispTag) bool { return t.Name == name })
 }

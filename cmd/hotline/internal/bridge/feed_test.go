@@ -72,7 +72,7 @@ func (m *mispServer) fetch(t *testing.T, dir string) {
 				delete(m.tags, tag.Name)
 			case !has:
 				m.tags[tag.Name] = tag
-			case tag.Relationship != nil:
+			case tag.Relationship != nil && !first: // The first fetch skips a repeated name.
 				old.Relationship = tag.Relationship
 				m.tags[tag.Name] = old
 			}
@@ -246,7 +246,22 @@ func TestFirstFetchAfterACorrection(t *testing.T) {
 		x.expect("(former:ongoing) (former:tlp:green) " + greenSource + " ended tlp:amber")
 		x.alert(4, hotline.TLPAmber, "ongoing", greenSource)
 		x.alert(5, hotline.TLPAmber, "ongoing", amberSource) // MISP skips a version
-		x.expect("(ongoing) " + greenSource + " " + amberSource + " tlp:amber")
+		x.expect(greenSource + " " + amberSource + " ongoing tlp:amber")
+	})
+}
+
+// Promise: a MISP that first fetches a case after a tag has returned gets an ordinary tag, and
+// keeps it through later updates until it is withdrawn again.
+func TestFirstFetchAfterATagHasReturned(t *testing.T) {
+	followFeed(t, func(x *followedFeed) {
+		x.alert(2, hotline.TLPAmber, "ongoing", greenSource)
+		x.alert(3, hotline.TLPAmber, "ended", greenSource)
+		x.alert(4, hotline.TLPAmber, "ongoing", greenSource)
+		x.expect("(former:ended) " + greenSource + " ongoing tlp:amber")
+		x.alert(5, hotline.TLPAmber, "ongoing", amberSource)
+		x.expect(greenSource + " " + amberSource + " ongoing tlp:amber")
+		x.alert(6, hotline.TLPAmber, "ended", greenSource)
+		x.expect(greenSource + " " + amberSource + " ended tlp:amber")
 	})
 }
 
