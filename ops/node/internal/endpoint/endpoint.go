@@ -187,7 +187,9 @@ func (e *Endpoint) Start(serve func(alpn string, conn *quic.Conn, who Caller)) e
 		return nil
 	}
 	tlsConf := keys.ServerTLS(e.cert, []string{link.ALPN2, link.ALPN, replica.ALPN, desk.ALPN}, allow)
-	conf := &quic.Config{GetConfigForClient: e.configForCaller}
+	// quic-go derives the lifetime of a Retry token from the listener's timeout, and not from the
+	// caller's. A peer on a narrow line needs that long to return the token.
+	conf := &quic.Config{GetConfigForClient: e.configForCaller, HandshakeIdleTimeout: link.QUICConfig().HandshakeIdleTimeout}
 	ln, err := e.transport.Listen(tlsConf, conf)
 	if err != nil {
 		return err
