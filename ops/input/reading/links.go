@@ -136,6 +136,7 @@ func splitLink(link string) (host, path string) {
 // rewriters lists the services that put their own link in place of each link in a mail. Such a link
 // may name the person who got the mail, and its host is not the attacker's.
 var rewriters = []struct {
+	// domains may each have the start of a path. A path alone counts on any host.
 	domains string
 	// inner matches the path, and its group is the inner link. If it is nil or does not match, only
 	// the service knows that link.
@@ -145,6 +146,8 @@ var rewriters = []struct {
 	{"safelinks.protection.outlook.com safelinks.protection.office365.us clicktime.symantec.com linkprotect.cudasvc.com " +
 		"protect2.fireeye.com trendmicro.com/wis/clicktime/ google.com/url?",
 		lazy.Regexp(`[?&](?:url|[uaq])=(https?(?::|%3[Aa])[^&]+)`), url.PathUnescape},
+	// FortiMail runs on its customer's own host.
+	{"/fmlurlsvc/?fewReq=", lazy.Regexp(`&url=([^&]+)`), url.PathUnescape},
 	// Proofpoint's third version puts a star for each character that it keeps elsewhere.
 	{"urldefense.com/v3/ urldefense.us/v3/ protect.checkpoint.com", lazy.Regexp(`/___?(http[^*]+?)(?:__;|___\.)`), nil},
 	{"urldefense.proofpoint.com/v2/ urldefense.com/v2/", lazy.Regexp(`[?&]u=([^&]+)`), func(text string) (string, error) {
@@ -171,11 +174,16 @@ func innermost(link string) string {
 	return ""
 }
 
+// oneSlash matches the start of a link such as https:/host. Proofpoint and Check Point may write
+// an inner link so.
+var oneSlash = lazy.Regexp(`(?i)^(https?:/)([^/])`)
+
 func unwrapLink(link string) (inner string, isRewritten bool) {
 	host, path := splitLink(link)
 	isOfService := func(service string) bool {
 		domain, start, _ := strings.Cut(service, "/")
-		return strings.HasSuffix("."+host, "."+domain) && strings.HasPrefix(strings.TrimPrefix(path, "/"), start)
+		isOfDomain := domain == "" || strings.HasSuffix("."+host, "."+domain)
+		return isOfDomain && strings.HasPrefix(strings.TrimPrefix(path, "/"), start)
 	}
 	for _, r := range rewriters {
 		if !slices.ContainsFunc(strings.Fields(r.domains), isOfService) {
@@ -192,6 +200,7 @@ func unwrapLink(link string) (inner string, isRewritten bool) {
 		if inner = m[1]; r.decode != nil {
 			inner, err = r.decode(inner)
 		}
+		inner = oneSlash().ReplaceAllString(inner, "$1/$2")
 		if err != nil || linkLike().FindString(inner) != inner {
 			return "", true
 		}

@@ -2,6 +2,7 @@ package reading
 
 import (
 	"encoding/base64"
+	"net/url"
 	"strings"
 	"testing"
 )
@@ -10,11 +11,13 @@ import (
 // only the inner one is offered, or nothing.
 func TestLinksAreOfferedWhole(t *testing.T) {
 	const (
-		link    = "https://forms.shared.example/Bank-Login?id=7"
-		escaped = "https%3A%2F%2Fforms.shared.example%2FBank-Login%3Fid%3D7"
-		both    = link + " forms.shared.example"
-		safe    = "https://eur03.safelinks.protection.outlook.com/?url="
-		clerk   = "&data=05%7C02%7Cclerk%40ministry.example%7C0123456789abcdef0123456789abcdef&reserved=0"
+		link     = "https://forms.shared.example/Bank-Login?id=7"
+		escaped  = "https%3A%2F%2Fforms.shared.example%2FBank-Login%3Fid%3D7"
+		both     = link + " forms.shared.example"
+		safe     = "https://eur03.safelinks.protection.outlook.com/?url="
+		oneSlash = "https:/forms.shared.example/Bank-Login?id=7"
+		gateway  = "https://mail.ministry.example:8443/fmlurlsvc/?fewReq=:B:Ab+c/d=="
+		clerk    = "&data=05%7C02%7Cclerk%40ministry.example%7C0123456789abcdef0123456789abcdef&reserved=0"
 	)
 	for text, want := range map[string]string{
 		"Open " + link + ".":                                      both,
@@ -39,6 +42,15 @@ func TestLinksAreOfferedWhole(t *testing.T) {
 		"https://protect-eu.mimecast.com/s/AbC?domain=bad.example":                                               "",
 		safe + "%ZZ" + clerk:          "",
 		safe + "\n" + escaped + clerk: "",
+
+		gateway + "&url=" + escaped: both,
+		gateway + "&url=" + link:    both,
+		gateway:                     "",
+		safe + url.QueryEscape(gateway+"&url="+escaped):                 both,
+		"https://bad.example/a/fmlurlsvc/?url=" + escaped:               "https://bad.example/a/fmlurlsvc/?url=" + escaped + " bad.example",
+		"https://urldefense.com/v3/__" + oneSlash + "__;!!Ab$":          both,
+		"https://protect.checkpoint.com/v2/___" + oneSlash + "___.YzJ1": both,
+		safe + url.QueryEscape(oneSlash) + clerk:                        both,
 	} {
 		if got := strings.Join(boxOf(t, expand.Replace(text)).Names, " "); got != want {
 			t.Errorf("%s\n got %s\nwant %s", text, got, want)
