@@ -101,9 +101,9 @@ func (n *Node) wirePeers() {
 }
 
 func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {
-	return gateway.Open(gateway.Config{Settings: c, Channels: n.cfg.Pages, Party: n.docs.Party,
-		Node: n.cfg.Node, Envelopes: &n.peers.envelopes, Store: n.store, Log: n.log, Now: n.opt.Now,
-		Confine: n.confinement()})
+	return gateway.Open(gateway.Config{Settings: c, Channels: n.cfg.Pages, Pager: n.local.channels,
+		Party: n.docs.Party, Node: n.cfg.Node, Envelopes: &n.peers.envelopes, Store: n.store, Log: n.log,
+		Now: n.opt.Now, Confine: n.confinement()})
 }
 
 // lineMetricsSnapshot returns the state of the line to each peer, and the time when our contact

@@ -30,17 +30,13 @@ type mailer struct {
 	options  []mail.Option
 	host     string
 	domain   string
+	login    *mailLogin  // nil without a user; each session takes a copy
 	security *tls.Config // unused if the channel has no TLS
 	direct   bool        // TLS from the first byte (RFC 8314), not STARTTLS
 
 	// forwarded maps each address to the ID of an item that it has taken while another has not.
 	forwarded sync.Map
 }
-
-// mailAuth are the ways to authenticate, the best first. The last two show the password to the
-// server; the library uses them only over TLS.
-var mailAuth = []mail.SMTPAuthType{mail.SMTPAuthSCRAMSHA256, mail.SMTPAuthSCRAMSHA1, mail.SMTPAuthPlain,
-	mail.SMTPAuthLogin}
 
 func newMailer(c *config.Page, trust *certificates) (Channel, error) {
 	host, port, err := net.SplitHostPort(c.Server)
@@ -79,8 +75,7 @@ func newMailer(c *config.Page, trust *certificates) (Channel, error) {
 		if err != nil {
 			return nil, err
 		}
-		m.options = append(m.options, mail.WithUsername(c.User), mail.WithPassword(password),
-			mail.WithOpportunisticSMTPAuth(mailAuth...))
+		m.login = &mailLogin{user: c.User, password: password, host: host}
 	}
 	// Build a client now so that bad options fail at startup, not at the first page.
 	_, err = mail.NewClient(host, m.options...)
@@ -196,8 +191,11 @@ func (m *mailer) connect(ctx context.Context) (client *mail.Client, done func(),
 		return nil, nil, err
 	}
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return m.handshakeIfImplicitTLS(ctx, conn) }
-	client, err = mail.NewClient(m.host,
-		append(slices.Clip(m.options), mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(dial))...)
+	options := append(slices.Clip(m.options), mail.WithHELO(heloName(conn)), mail.WithDialContextFunc(dial))
+	if m.login != nil {
+		options = append(options, mail.WithSMTPAuthCustom(new(*m.login)))
+	}
+	client, err = mail.NewClient(m.host, options...)
 	if err == nil {
 		err = client.DialWithContext(ctx)
 	}

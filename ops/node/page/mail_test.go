@@ -72,7 +72,7 @@ func TestMailReachesARealServer(t *testing.T) {
 // checkPost sends a file through the same server, and takes it out of the mail that the server got.
 func checkPost(t *testing.T, s *server, c *config.Page) {
 	t.Helper()
-	post, err := NewPost(c)
+	post, err := openOne(t, *c).NewPost(c)
 	if err != nil {
 		t.Fatal(err)
 	}

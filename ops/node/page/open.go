@@ -27,6 +27,7 @@ func Open(cfg *config.Config) (*Pager, error) {
 			all = append(all, fmt.Errorf("page channel %s: %w", channels[i].Name, err))
 			continue
 		}
+		l.shareMailbox(lanes)
 		lanes = append(lanes, l)
 	}
 	if err := errors.Join(all...); err != nil {
@@ -76,9 +77,12 @@ func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy c
 	}
 	l := newChannelState(c.Name, channel, c.AttemptTimeout())
 	l.informs, l.trust = onlyInforms(c), trust
-	if t, ok := channel.(*telephone); ok {
+	switch channel := channel.(type) {
+	case *telephone:
 		l.calls = true
-		t.widenLimits(l)
+		channel.widenLimits(l)
+	case *mailer:
+		l.useMailbox(c)
 	}
 	return l, l.setOfficers(c, officers)
 }

@@ -14,10 +14,6 @@ import (
 
 // Limits on the attempts to deliver a page.
 const (
-	attemptsAtOnce = 4 // concurrent attempts per channel
-	flashAtOnce    = 2 // extra slots per channel, reserved for ACTUAL FLASH
-	// slotWait is how long a page waits for a busy channel before the next channel is tried.
-	slotWait       = time.Second
 	resultGrace    = time.Second     // grace period for a channel's result after its timeout
 	maxRounds      = 12              // most rounds over all channels of a page
 	initialBackoff = 5 * time.Second // backoff after the first round; doubles each round
@@ -25,7 +21,7 @@ const (
 )
 
 // Pager holds the channels of one node. It is safe for concurrent use. A channel that hangs delays
-// only its own attempts.
+// only its own attempts, and those of channels with the same mailbox.
 type Pager struct {
 	dial       dialFunc // see DialWith
 	instrument string   // see config.Config
@@ -47,6 +43,9 @@ func (p *Pager) Replace(next *Pager) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for _, l := range next.channels {
+		l.shareMailbox(p.channels) // The old channels may still have connections open.
+	}
 	if p.replaced != nil {
 		close(p.replaced)
 	}
@@ -78,6 +77,7 @@ type channelState struct {
 	informs bool // see Pager.Informs
 	calls   bool // the channel is a telephone
 	timeout time.Duration
+	mailbox mailbox
 	slots   chan struct{}
 	flash   chan struct{}
 
@@ -211,7 +211,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageBusy, errStandsBack
 		return a
 	}
-	releaseSlot := l.acquireSlot(ctx, n.isActualFlash())
+	releaseSlot := l.acquireSlot(ctx, n.isActualFlash(), slotWait)
 	switch {
 	case releaseSlot == nil && ctx.Err() != nil:
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
@@ -245,24 +245,6 @@ func (n *Notice) isDailyTest() bool { return n.Event == Test && len(n.Targets) =
 
 func (n *Notice) isActualFlash() bool {
 	return n.Status == hotline.Actual && n.Precedence == hotline.Flash
-}
-
-// acquireSlot acquires a slot of the channel and returns the function that releases it, or nil on
-// timeout.
-func (l *channelState) acquireSlot(ctx context.Context, flash bool) (releaseSlot func()) {
-	reserved := l.flash
-	if !flash {
-		reserved = nil // Only FLASH may use the reserved slots: select never picks a nil channel.
-	}
-	select {
-	case l.slots <- struct{}{}:
-		return func() { <-l.slots }
-	case reserved <- struct{}{}:
-		return func() { <-l.flash }
-	case <-time.After(slotWait):
-	case <-ctx.Done():
-	}
-	return nil
 }
 
 // send hands the notice to the channel and waits for its timeout plus resultGrace, since a channel

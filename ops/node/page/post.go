@@ -2,6 +2,7 @@ package page
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,10 +13,15 @@ import (
 )
 
 // Post mails files through the SMTP server of a paging channel.
-type Post struct{ mailer *mailer }
+type Post struct {
+	mailer  *mailer
+	pager   *Pager
+	channel string // its name
+}
 
-// NewPost returns a sender that mails files through the server of an smtp channel.
-func NewPost(smtpChannel *config.Page) (fileMailer *Post, err error) {
+// NewPost returns a sender that mails files through the server of an smtp channel. Its
+// connections count towards the limit of p's channel with that name.
+func (p *Pager) NewPost(smtpChannel *config.Page) (fileMailer *Post, err error) {
 	trust, err := loadCertificates(smtpChannel.CA)
 	if err != nil {
 		return nil, err
@@ -26,7 +32,7 @@ func NewPost(smtpChannel *config.Page) (fileMailer *Post, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("page channel %s: %w", smtpChannel.Name, err)
 	}
-	return &Post{channel.(*mailer)}, nil
+	return &Post{channel.(*mailer), p, smtpChannel.Name}, nil
 }
 
 // Refused reports whether err is the answer of a mail server that refused one mail, or its address.
@@ -49,6 +55,15 @@ func (p *Post) Send(ctx context.Context, to, subject, text, name string, file []
 	if err := msg.AttachReader(name, bytes.NewReader(file),
 		mail.WithFileContentType(mail.TypeAppOctetStream)); err != nil {
 		return err
+	}
+
+	if l := p.pager.findChannel(p.channel); l != nil {
+		// A file has no other channel to try, so it waits until an attempt must have ended.
+		releaseSlot := l.acquireSlot(ctx, false, l.timeout+resultGrace)
+		if releaseSlot == nil {
+			return cmp.Or(ctx.Err(), errBusy)
+		}
+		defer releaseSlot()
 	}
 	return p.mailer.connectAndSubmit(ctx, msg)
 }

@@ -61,6 +61,7 @@ type Envelopes interface {
 type Config struct {
 	Settings  config.Envelopes
 	Channels  []config.Page // the paging channels; Settings.Mail names the one for envelopes
+	Pager     *page.Pager   // limits the connections that envelopes and pages open together
 	Party     hotline.Party
 	Node      string
 	Envelopes Envelopes

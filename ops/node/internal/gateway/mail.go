@@ -26,7 +26,7 @@ func (g *Gateway) OpenMail(channels []config.Page) (use func(), err error) {
 		return nil, fmt.Errorf("envelopes: the node mails them by the page channel %s: keep it, or restart the node",
 			g.Settings.Mail)
 	}
-	post, err := page.NewPost(&channels[i])
+	post, err := g.Pager.NewPost(&channels[i])
 	if err != nil {
 		return nil, fmt.Errorf("envelopes: %w", err)
 	}
