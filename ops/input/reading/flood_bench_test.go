@@ -3,6 +3,8 @@
 package reading
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
@@ -21,36 +23,23 @@ import (
 )
 
 // writeFlood writes a log of ten minutes in which 20,000 sources take part.
-func writeFlood(b *testing.B, header string, lines int, line func(r *rand.Rand, source string, at time.Time) string) string {
+func writeFlood(b *testing.B, kind benchLog, lines int) string {
 	r := rand.New(rand.NewPCG(1, 2))
 	var log strings.Builder
-	log.WriteString(header)
+	log.WriteString(kind.header)
 	for i := range lines {
 		n := r.IntN(20_000)
 		source := fmt.Sprintf("2001:db8:a::%x", n)
 		if n < 10_000 { // The range for benchmarks has room for these.
 			source = fmt.Sprintf("198.%d.%d.%d", 18+n%2, n/200, 1+n%200)
 		}
-		log.WriteString(line(r, source, start.Add(10*time.Minute/time.Duration(lines)*time.Duration(i))))
+		log.WriteString(kind.line(r, source, start.Add(10*time.Minute/time.Duration(lines)*time.Duration(i))))
 	}
 	name := filepath.Join(b.TempDir(), "flood.log")
 	if err := os.WriteFile(name, []byte(log.String()), 0o600); err != nil {
 		b.Fatal(err)
 	}
 	return name
-}
-
-func nginxLine(r *rand.Rand, source string, at time.Time) string {
-	return fmt.Sprintf(`%s - - [%s] "GET /search?q=%x HTTP/1.1" 503 %d "-" "Mozilla/5.0 (X11; Linux x86_64) Chrome/%d.0.0.0"`+"\n",
-		source, at.Format("02/Jan/2006:15:04:05 -0700"), r.Uint32(), r.IntN(2000), 100+r.IntN(30))
-}
-
-// jsonLine is a line of Caddy, whose JSON GoAccess knows too.
-func jsonLine(r *rand.Rand, source string, at time.Time) string {
-	return fmt.Sprintf(`{"level":"info","ts":%d.%06d,"logger":"http.log.access","msg":"handled request","request":{"remote_ip":%q,`+
-		`"remote_port":"%d","client_ip":%[3]q,"proto":"HTTP/1.1","method":"GET","host":"www.example.org","uri":"/%[5]x/page?q=%x",`+
-		`"headers":{"User-Agent":["Mozilla/5.0 (X11; Linux x86_64) Chrome/%d.0.0.0"]}},"duration":0.00%d,"size":%d,"status":503}`+"\n",
-		at.Unix(), r.IntN(1e6), source, 1024+r.IntN(64000), r.Uint32(), r.Uint32(), 100+r.IntN(30), r.IntN(9999), r.IntN(2000))
 }
 
 func processorTime() time.Duration {
@@ -62,16 +51,17 @@ func processorTime() time.Duration {
 // BenchmarkLogToLists measures the processor time from a file to each state's list, and the most
 // heap in use meanwhile. BenchmarkGoAccess is its peer.
 func BenchmarkLogToLists(b *testing.B) {
-	nfdumpLine := func(r *rand.Rand, source string, at time.Time) string {
-		return flow(at, netip.AddrPortFrom(netip.MustParseAddr(source), uint16(1024+r.IntN(64000))),
-			netip.AddrPortFrom(victim, 443), "TCP", "......S.")
+	for _, kind := range benchLogs {
+		for _, lines := range benchSizes {
+			b.Run(fmt.Sprint(kind.name, "/", lines), func(b *testing.B) { measure(b, writeFlood(b, kind, lines), lines) })
+		}
 	}
-	for _, lines := range []int{100_000, split.MaxLogLines} {
-		b.Run(fmt.Sprint("nginx/", lines), func(b *testing.B) { measure(b, writeFlood(b, "", lines, nginxLine), lines) })
-	}
-	b.Run("JSON/100000", func(b *testing.B) { measure(b, writeFlood(b, "", 100_000, jsonLine), 100_000) })
-	b.Run("nfdump/100000", func(b *testing.B) { measure(b, writeFlood(b, flowHeader, 100_000, nfdumpLine), 100_000) })
+	b.Run(fmt.Sprint("nginx/", split.MaxLogLines), func(b *testing.B) {
+		measure(b, writeFlood(b, benchLogs[0], split.MaxLogLines), split.MaxLogLines)
+	})
 }
+
+var benchSizes = []int{2_000, 100_000}
 
 func measure(b *testing.B, name string, lines int) {
 	var peak uint64
@@ -113,18 +103,38 @@ func BenchmarkGoAccess(b *testing.B) {
 	if _, err := exec.LookPath("goaccess"); err != nil {
 		b.Skip("goaccess is not on PATH")
 	}
-	b.Run("nginx", func(b *testing.B) { measureGoAccess(b, writeFlood(b, "", 100_000, nginxLine), "COMBINED") })
-	b.Run("JSON", func(b *testing.B) { measureGoAccess(b, writeFlood(b, "", 100_000, jsonLine), "CADDY") })
+	for _, kind := range benchLogs {
+		for _, lines := range benchSizes {
+			b.Run(fmt.Sprint(kind.name, "/", lines), func(b *testing.B) { measureGoAccess(b, kind, lines) })
+		}
+	}
 }
 
-func measureGoAccess(b *testing.B, name, format string) {
+func measureGoAccess(b *testing.B, kind benchLog, lines int) {
+	name := writeFlood(b, kind, lines)
+	args := []string{name, "--no-progress", "-o", name + ".json", "--log-format=" + kind.format}
+	if kind.date != "" {
+		args = append(args, "--date-format="+kind.date, "--time-format="+kind.clock)
+	}
+
 	var used time.Duration
 	for b.Loop() {
-		cmd := exec.CommandContext(b.Context(), "goaccess", name, "--log-format="+format, "--no-progress", "-o", name+".json")
+		cmd := exec.CommandContext(b.Context(), "goaccess", args...)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			b.Fatalf("%v: %s", err, out)
 		}
 		used += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	}
 	b.ReportMetric(used.Seconds()/float64(b.N), "cpu-s/op")
+
+	var report struct {
+		General struct {
+			Valid int `json:"valid_requests"`
+		}
+	}
+	text, err := os.ReadFile(name + ".json")
+	if err := cmp.Or(err, json.Unmarshal(text, &report)); err != nil {
+		b.Fatal(err)
+	}
+	expect(b, "lines that GoAccess has read", report.General.Valid, lines)
 }
