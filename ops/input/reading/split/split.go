@@ -212,7 +212,7 @@ func unwrap(line string, next []string) (whole string, n int) {
 	}
 	for n = 1; n < mostLines && n <= len(next) && strings.Contains(line, "="); n++ {
 		more := strings.TrimSpace(next[n-1])
-		if !continuation().MatchString(more) || len(line)+len(more) > MaxLine ||
+		if !mayContinue(line, more) || !continuation().MatchString(more) || len(line)+len(more) > MaxLine ||
 			strings.Count(line, "=") < 2 && !strings.Contains(line, " IN=") {
 			break
 		}
@@ -235,6 +235,15 @@ func unwrap(line string, next []string) (whole string, n int) {
 		line += " " + more
 	}
 	return line, n
+}
+
+// mayContinue spares the lines of a log the search of unwrap. The next one begins with its time, or
+// with the same name.
+func mayContinue(line, more string) bool {
+	name, _, _ := strings.Cut(more, "=")
+	beginsAlike := name != more && strings.HasPrefix(line, more[:len(name)+1])
+	isAnotherRow := beginsAlike && !values.HasWord("LEN ID", name) && !strings.Contains(name, " ") && !strings.Contains(line, "[SRC=")
+	return more != "" && values.IsLetter(rune(more[0])) && !isAnotherRow
 }
 
 // pairLine matches a line with one name and its value.

@@ -14,7 +14,14 @@ type StampCache struct {
 }
 
 // OfCell is [StampsOfCell].
-func (c *StampCache) OfCell(text string) ([]Stamp, *Problem) { return c.read('c', text, StampsOfCell) }
+func (c *StampCache) OfCell(text string) ([]Stamp, *Problem) {
+	// Seconds since 1970 have no hour to share, and are read faster than looked up.
+	if s, isUnix := UnixStamp(text); isUnix && c != nil {
+		c.result = append(c.result[:0], s)
+		return c.result, nil
+	}
+	return c.read('c', text, StampsOfCell)
+}
 
 // In returns the stamps that [FindStamps] finds.
 func (c *StampCache) In(text string) ([]Stamp, *Problem) {

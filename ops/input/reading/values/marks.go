@@ -137,6 +137,9 @@ var requestText = lazy.Regexp(`:\d\d [+-]\d{4}\] ".*"|\b(?:GET|HEAD|POST|PUT|PAT
 // ReadTitle adds the marks in a title or in other text around the observations. A logged request
 // gives no status, or any client could stop the script that reports it.
 func (m *Marks) ReadTitle(text string) {
+	if !MayHaveLabel(text) && !mayHaveStatus(text) {
+		return
+	}
 	m.ReadLabels(text)
 	if m.Status == "" && StatusOfTitle(text) != "" {
 		m.Status = StatusOfTitle(requestText().ReplaceAllString(text, " request "))
@@ -145,13 +148,27 @@ func (m *Marks) ReadTitle(text string) {
 
 // StatusOfTitle returns the status that a title gives to what follows it, or "".
 func StatusOfTitle(text string) string {
-	if !ContainsFold(text, "exercise", "retracted", "test") {
+	if !mayHaveStatus(text) {
 		return ""
 	}
 	if s := statusInText().FindStringSubmatch(text); s != nil {
 		return strings.ToUpper(s[1] + s[2] + s[3])
 	}
 	return ""
+}
+
+// mayHaveStatus is a quick test that allocates nothing, since each line of a log takes it.
+func mayHaveStatus(text string) bool {
+	for i := 0; i+3 < len(text); i++ {
+		start := uint32(text[i]) | uint32(text[i+1])<<8 | uint32(text[i+2])<<16 | uint32(text[i+3])<<24
+		switch start | 0x20202020 { // in lower case
+		case 'e' | 'x'<<8 | 'e'<<16 | 'r'<<24, 'r' | 'e'<<8 | 't'<<16 | 'r'<<24, 't' | 'e'<<8 | 's'<<16 | 't'<<24:
+			if HasPrefixFold(text[i:], "exercise", "retracted", "test") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // ReadLabel adds the value of a field that holds a label, with or without "TLP:".

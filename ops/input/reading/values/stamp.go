@@ -138,7 +138,6 @@ var (
 	clockPattern = lazy.Regexp(`^(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.? ?[Mm]\b\.?)?`)
 	yearAfter    = lazy.Regexp(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
 	notATime     = lazy.Regexp(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
-	unixPattern  = lazy.Regexp(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)
 )
 
 // maxStamps limits the times that are read in one line.
@@ -350,11 +349,24 @@ func ParseDate(text string) (d Date, ok bool) {
 
 // UnixStamp reads seconds since 1970, or thousandths, millionths or billionths of them.
 func UnixStamp(text string) (Stamp, bool) {
-	m := unixPattern().FindStringSubmatch(text)
-	if m == nil {
+	const wholeDigits, mostPlaces = 10, 9
+	if len(text) < wholeDigits || text[:2] < "10" || text[:2] > "21" {
 		return Stamp{}, false
 	}
-	return stampOf(time.Unix(int64(Number(m[1])), int64(fraction(m[2]+m[3])))), true
+	seconds, places := text[:wholeDigits], text[wholeDigits:]
+	if len(places) > 1 && (places[0] == '.' || places[0] == ',') {
+		places = places[1:]
+	} else if len(places)%3 != 0 || len(places) > mostPlaces {
+		return Stamp{}, false
+	}
+	if !isDigits(seconds) || !isDigits(places) {
+		return Stamp{}, false
+	}
+	return stampOf(time.Unix(int64(Number(seconds)), int64(fraction(places[:min(len(places), mostPlaces)])))), true
+}
+
+func isDigits(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r < '0' || r > '9' })
 }
 
 // dayLike is for text whose months are marked.
