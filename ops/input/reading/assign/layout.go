@@ -51,13 +51,10 @@ const (
 // readByLayout adds the record of the line at index i, if its layout is known.
 func (s *Stream) readByLayout(i int) bool {
 	line := s.Lines[i]
-	if len(s.layouts) == 0 || len(line) > maxLayoutLine || !s.skeleton.Read(line, hidesQuotations(line)) {
+	if len(s.layouts) == 0 || len(line) > maxLayoutLine {
 		return false
 	}
-	l := s.layouts[string(s.skeleton.Key)]
-	if l == nil && s.skeleton.HasQuotations && s.skeleton.Read(line, false) {
-		l = s.layouts[string(s.skeleton.Key)]
-	}
+	l := s.findLayout(line)
 	if l == nil || !l.record.formatted && split.IsWrapped(line, s.Lines[i+1:]) {
 		return false
 	}
@@ -66,7 +63,7 @@ func (s *Stream) readByLayout(i int) bool {
 		return false
 	}
 	s.endForm()
-	if s.skeleton.HasQuotations { // The other words are those of the layout's first line.
+	if s.skeleton.Omitted != 0 { // The other words are those of the layout's first line.
 		s.Marks.ReadTitle(line)
 	}
 	s.Records = append(s.Records, r)
@@ -112,7 +109,7 @@ func (s *Stream) learn(r *Record, line string, shape split.Shape) {
 	if isJSON {
 		withoutQuotations = s.splitter.WithoutClientText
 	}
-	if len(line) > maxLayoutLine || !s.skeleton.Read(line, withoutQuotations) {
+	if len(line) > maxLayoutLine || !s.takeSkeleton(r, line, withoutQuotations) {
 		return
 	}
 	var l *layout
@@ -135,6 +132,7 @@ func (s *Stream) learn(r *Record, line string, shape split.Shape) {
 		clear(s.layouts)
 	}
 	s.layouts[string(s.skeleton.Key)] = l
+	s.omissions[s.skeleton.Omitted] = true
 }
 
 // dependsOnValues reports whether other numbers could make the reader treat a record otherwise, in
@@ -150,7 +148,10 @@ func (f *filling) dependsOnValues(inText field.Packet) bool {
 	port := v.First(field.Port)
 	portStandsApart := port > 0 && v.First(field.Address) >= 0 && v.Fields[port-1].Kind != field.Address
 	lacksDay := r.First.HasClock && r.Start().Month == 0
-	hasICMPType := f.facts.Packet.ICMPType != "" || inText.ICMPType != ""
+	// Zeek has the type in place of the port. A layout fixes the name of a protocol, not its number.
+	protocol := v.First(field.Protocol)
+	mayBeICMP := protocol < 0 || !values.HasWord("tcp udp", v.Fields[protocol].Value)
+	hasICMPType := f.facts.Packet.ICMPType != "" && mayBeICMP || inText.ICMPType != ""
 	return r.ByFormat || r.Connection != "" || r.LoosePort != 0 || portStandsApart || lacksDay || hasICMPType
 }
 

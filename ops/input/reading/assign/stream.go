@@ -19,10 +19,11 @@ type Stream struct {
 
 	decoded int // the number of the last line that was decoded
 
-	layouts  map[string]*layout // by their skeletons
-	skeleton split.Skeleton     // of the current line
-	scratch  split.Record       // its fields
-	stamps   values.StampCache
+	layouts   map[string]*layout      // by their skeletons
+	omissions [split.OmitAll + 1]bool // those that any of the skeletons has had
+	skeleton  split.Skeleton          // of the current line
+	scratch   split.Record            // its fields
+	stamps    values.StampCache
 }
 
 // NewStream returns a stream to which a person's corrections apply. Corrections within the log do

@@ -144,13 +144,13 @@ func EndsWhole(lines []string) bool {
 		return true
 	}
 	var own, other Skeleton
-	if !own.Read(last, true) {
+	if !own.Read(last, OmitQuotations) {
 		return false
 	}
 	value, isAddress := own.finalValue()
 	isKnown := false
 	for _, line := range lines[:len(lines)-1] {
-		if other.Read(strings.TrimSpace(line), true) && bytes.Equal(own.Key, other.Key) {
+		if other.Read(strings.TrimSpace(line), OmitQuotations) && bytes.Equal(own.Key, other.Key) {
 			isKnown = true
 			if above, _ := other.finalValue(); len(above) > len(value) {
 				return false

@@ -12,15 +12,36 @@ import (
 // those values, so the same fields lie between the same values.
 type Skeleton struct {
 	Key []byte
-	// HasQuotations is set if the key lacks some quoted text too.
-	HasQuotations bool
+	// Omitted says what else the key lacks, and Words has the words among that.
+	Omitted Omission
+	Words   []string
 
 	line      string
+	done      int // the key has the line up to here
+	searched  int // see addressAt
 	values    []span
 	addresses []netip.Addr
+
+	member    string // in JSON: the latest name
+	endOfText int    // where the latest quoted text closes
+	// isClients has the names in JSON that were met, and whether a client may have written the value.
+	isClients map[string]bool
 }
 
 type span struct{ from, to int }
+
+// Omission is a set of texts that a skeleton treats as values, besides numbers and addresses.
+type Omission uint8
+
+const (
+	// OmitQuotations is for quoted text, unless it may begin or end with an address. In JSON, it is
+	// only for a client's text.
+	OmitQuotations Omission = 1 << iota
+	// OmitWords is for identifiers, and the users in a log of sshd.
+	OmitWords
+
+	OmitAll = OmitQuotations | OmitWords
+)
 
 // These bytes stand for values in a key. A line that holds one of them has no skeleton.
 const (
@@ -28,77 +49,167 @@ const (
 	longNumberMark // with its length, because ten digits may be a time
 	addressMark    // with its family, and the first of the line's addresses that equals it
 	quotationMark
+	identifierMark
+	userMark
 )
 
-// Read takes the skeleton of a line, and reports whether it has one. With withoutQuotations, quoted
-// text is a value too, unless it may begin or end with an address. In JSON, only a client's text
-// is.
-func (s *Skeleton) Read(line string, withoutQuotations bool) bool {
-	const longNumber, mostAddresses = 10, 32
-	*s = Skeleton{Key: s.Key[:0], line: line, values: s.values[:0], addresses: s.addresses[:0]}
-	quoted, done := false, 0
+// Read takes the skeleton of a line, and reports whether it has one.
+func (s *Skeleton) Read(line string, omit Omission) bool {
+	*s = Skeleton{Key: s.Key[:0], Words: s.Words[:0], line: line, values: s.values[:0], addresses: s.addresses[:0],
+		endOfText: -1, isClients: s.isClients}
 	isJSON := strings.HasSuffix(line, "}") && strings.Contains(line, `{"`)
-	member, endOfText := "", -1 // in JSON: the latest name, and where the latest string closes
-	take := func(from, to int, marks ...byte) {
-		s.Key = append(append(s.Key, line[done:from]...), marks...)
-		s.values, done = append(s.values, span{from, to}), to
-	}
-	for i, searched := 0, 0; i < len(line); i = max(i+1, done) {
-		c := line[i]
-		if isInAddress[c] && i >= searched && !values.IsWordBefore(line, i) {
-			var addr netip.Addr
-			var end int
-			if addr, end, searched = addressAt(line, i); addr.IsValid() && len(s.addresses) < mostAddresses {
-				s.addresses = append(s.addresses, addr)
-				take(i, end, addressMark, familyOf(addr), byte(slices.Index(s.addresses, addr)))
-				continue
-			}
-		}
-		switch {
-		case values.IsDigit(c) && (!values.IsWordBefore(line, i) || line[i-1] == 'T'): // not in a name, such as c6a2
-			end := i + 1
-			for end < len(line) && values.IsDigit(line[end]) {
-				end++
-			}
-			if end-i < longNumber {
-				take(i, end, numberMark)
+	omitsQuotations, omitsWords := omit&OmitQuotations != 0, omit&OmitWords != 0
+	omitsUsers := omitsWords && strings.Contains(line, "sshd")
+
+	for i := 0; i < len(line); i++ {
+		switch c := line[i]; {
+		case isInAddress[c] && i >= s.searched && !values.IsWordBefore(line, i) && s.takeAddress(i):
+			i = s.done - 1
+		case isInWord[c]:
+			i = s.readWord(i, omitsWords, omitsUsers) - 1
+		case c == '}' && i > s.endOfText:
+			s.member = ""
+		case c == '"' && omitsQuotations && i > s.endOfText:
+			if isJSON {
+				s.readString(i)
 			} else {
-				take(i, end, longNumberMark, byte(end-i))
+				s.readQuotation(i)
 			}
-		case c == '}' && i > endOfText:
-			member = ""
-		case c == '"' && withoutQuotations && isJSON:
-			if i <= endOfText {
-				continue
-			}
-			endOfText = max(endOfValue(line, i)-1, i+1)
-			text := line[i+1 : endOfText]
-			if strings.HasPrefix(strings.TrimLeft(line[endOfText+1:], " "), ":") {
-				member = text
-			} else if isClientMember(member, text) {
-				take(i+1, endOfText, quotationMark)
-				s.HasQuotations = true
-			}
-		case c == '"' && withoutQuotations:
-			quoted = !quoted
-			if n := strings.IndexByte(line[i+1:], '"'); quoted && n > 1 && !mayHoldAddress(line[i+1:i+1+n]) {
-				take(i+1, i+1+n, quotationMark)
-				s.HasQuotations = true
-			}
-		case c <= quotationMark:
+			i = max(i, s.done-1)
+		case c <= userMark:
 			return false
 		}
 	}
-	s.Key = append(s.Key, line[done:]...)
+	s.Key = append(s.Key, line[s.done:]...)
 	return len(line) <= MaxLine
 }
 
-var isInAddress = func() (is [256]bool) {
-	for _, c := range []byte("0123456789abcdefABCDEF:.") {
-		is[c] = true
+// take puts marks into the key in place of a value.
+func (s *Skeleton) take(from, to int, marks ...byte) {
+	s.Key = append(s.Key, s.line[s.done:from]...)
+	s.Key = append(s.Key, marks...)
+	s.values = append(s.values, span{from, to})
+	s.done = to
+}
+
+// takeAddress takes the address at index i, and reports whether there is one.
+func (s *Skeleton) takeAddress(i int) bool {
+	const mostAddresses = 32
+	addr, end, searched := addressAt(s.line, i)
+	s.searched = searched
+	if !addr.IsValid() || len(s.addresses) == mostAddresses {
+		return false
 	}
+	s.addresses = append(s.addresses, addr)
+	s.take(i, end, addressMark, familyOf(addr), byte(slices.Index(s.addresses, addr)))
+	return true
+}
+
+// readWord takes the values among the letters and digits from index i on, and returns their end.
+func (s *Skeleton) readWord(i int, omitsIdentifiers, omitsUsers bool) (end int) {
+	line := s.line
+	for end = i + 1; end < len(line) && isInWord[line[end]]; {
+		end++
+	}
+	beginsWord := !values.IsWordBefore(line, i) // An address may end within one.
+
+	if omitsUsers && beginsWord && s.takeWord(i, endOfUser(line, i), userMark) {
+		return s.done
+	}
+	if omitsIdentifiers && beginsWord && s.takeWord(i, endOfIdentifier(line, i, end), identifierMark) {
+		return s.done
+	}
+
+	// Other digits belong to a name, such as c6a2.
+	if beginsWord && values.IsDigit(line[i]) {
+		i = s.takeNumber(i)
+	}
+	for ; i+1 < end; i++ {
+		if line[i] == 'T' && values.IsDigit(line[i+1]) {
+			i = s.takeNumber(i+1) - 1
+		}
+	}
+	return end
+}
+
+// takeWord takes a word, unless its end is 0.
+func (s *Skeleton) takeWord(from, to int, mark byte) (taken bool) {
+	if to == 0 {
+		return false
+	}
+	s.take(from, to, mark)
+	s.Words = append(s.Words, s.line[from:to])
+	s.Omitted |= OmitWords
+	return true
+}
+
+// takeNumber takes the digits from index i on, and returns their end.
+func (s *Skeleton) takeNumber(i int) (end int) {
+	const longNumber = 10
+	for end = i + 1; end < len(s.line) && values.IsDigit(s.line[end]); {
+		end++
+	}
+	if end-i < longNumber {
+		s.take(i, end, numberMark)
+	} else {
+		s.take(i, end, longNumberMark, byte(end-i))
+	}
+	return end
+}
+
+// readQuotation takes the text that opens at index i, unless it may hold an address.
+func (s *Skeleton) readQuotation(i int) {
+	n := strings.IndexByte(s.line[i+1:], '"')
+	s.endOfText = i + 1 + n
+	if n > 1 && !mayHoldAddress(s.line[i+1:s.endOfText]) {
+		s.take(i+1, s.endOfText, quotationMark)
+		s.Omitted |= OmitQuotations
+	}
+}
+
+// readString notes the name in JSON that opens at index i, or takes a client's text there.
+func (s *Skeleton) readString(i int) {
+	line := s.line
+	s.endOfText = i + 1 + strings.IndexByte(line[i+1:], '"')
+	if s.endOfText == i || line[s.endOfText-1] == '\\' { // Few strings need the slower search.
+		s.endOfText = max(endOfValue(line, i)-1, i+1)
+	}
+
+	text := line[i+1 : s.endOfText]
+	if strings.HasPrefix(strings.TrimLeft(line[s.endOfText+1:], " "), ":") {
+		s.member = text
+	} else if s.mayBeClients(s.member) && isClientMember(s.member, text) {
+		s.take(i+1, s.endOfText, quotationMark)
+		s.Omitted |= OmitQuotations
+	}
+}
+
+// mayBeClients spares most members the search among the names of a client's texts.
+func (s *Skeleton) mayBeClients(name string) bool {
+	const mostNames = 256
+	is, known := s.isClients[name]
+	if known || len(name) > maxName {
+		return is || !known
+	}
+	if s.isClients == nil || len(s.isClients) == mostNames {
+		s.isClients = map[string]bool{}
+	}
+	is = isClientMember(name, "")
+	s.isClients[strings.Clone(name)] = is
 	return is
-}()
+}
+
+var (
+	isInAddress = setOf("0123456789abcdefABCDEF:.")
+	isInWord    = setOf("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
+)
+
+func setOf(members string) (has [256]bool) {
+	for _, c := range []byte(members) {
+		has[c] = true
+	}
+	return has
+}
 
 // addressAt returns the address that begins at index i, if any, and its end. No other begins before
 // searched, except after a colon.
