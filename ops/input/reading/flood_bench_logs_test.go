@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
+	"strings"
 	"time"
 )
 
@@ -30,6 +31,7 @@ var benchLogs = []benchLog{
 		format: `{"timestamp":"%dT%t.%^","src_ip":"%h","dest_ip":"%U"}`},
 	{name: "Zeek", line: zeekLine, date: "%s", clock: "%s", format: `%^:%x.%^:%^:"%h"%^:%^:"%U"%^`},
 	{name: "sshd", line: sshdLine, date: "%Y-%m-%d", clock: "%T", format: `%dT%t.%^ %^ %^ %^ %^ %^ %^ %^ %U %^ %h %^`},
+	{name: "sshd-without-year", line: oldSyslogLine, date: "%b %d", clock: "%T", format: `%d %t %^ %^ %^ %^ %^ %^ %^ %U %^ %h %^`},
 	{name: "iptables", line: iptablesLine, date: "%Y-%m-%d", clock: "%T", format: `%dT%t.%^=%^=%^=%^=%h %^=%U %^`},
 	{name: "FortiGate", line: fortiGateLine, date: "%Y-%m-%d", clock: "%T", format: `%^=%d %^=%t %^=%^=%^=%^=%^=%^=%h %^=%^=%^=%U %^`},
 	{name: "CSV", header: "time,src_ip,src_port,dst_ip,dst_port,protocol,action,session\n", line: csvLine,
@@ -100,6 +102,12 @@ func zeekLine(r *rand.Rand, source string, at time.Time) string {
 func sshdLine(r *rand.Rand, source string, at time.Time) string {
 	return fmt.Sprintf("%s+00:00 gate sshd[%d]: Failed password for invalid user %s from %s port %d ssh2\n",
 		at.Format(microseconds), r.IntN(1e6), anyWord(r, lowerLetters, 3+r.IntN(6)), source, anyPort(r))
+}
+
+// oldSyslogLine has the time as RFC 3164 writes it.
+func oldSyslogLine(r *rand.Rand, source string, at time.Time) string {
+	_, message, _ := strings.Cut(sshdLine(r, source, at), " ")
+	return at.Format(time.Stamp) + " " + message
 }
 
 func iptablesLine(r *rand.Rand, source string, at time.Time) string {

@@ -97,6 +97,9 @@ var joinedNumber = lazy.Regexp(`(\d+)[-/._]$`)
 // could: before its time, at most one word after it, or after the word "year".
 func yearsBeside(r *assign.Record) (list []string) {
 	_, text := values.FindAddresses(r.Text)
+	if beginsWithTime(text, r.First) && !values.MayHaveYear(text) {
+		return nil // as for nearly all lines of syslog, which are spared a second search for times
+	}
 	stamps, text, _ := values.FindStamps(text)
 	if len(stamps) == 0 {
 		return nil
@@ -117,6 +120,13 @@ func yearsBeside(r *assign.Record) (list []string) {
 		}
 	}
 	return list
+}
+
+// beginsWithTime reports whether a text begins with a stamp's day and a time of day, apart from the
+// priority of syslog.
+func beginsWithTime(text string, s values.Stamp) bool {
+	clock, hasDay := strings.CutPrefix(strings.TrimLeft(text, "<0123456789>"), s.Text+" ")
+	return hasDay && s.Text != "" && strings.IndexByte(clock, ':') == len("09")
 }
 
 // yearNear returns the year that the text gives to a day or its neighbours, or 0.

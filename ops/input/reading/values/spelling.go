@@ -28,9 +28,14 @@ func WithPlainTimes(text string) string {
 		return text
 	}
 	// Each match of a pattern holds one of its signs.
+	lower := strings.ToLower(text)
 	replace := func(p lazy.Pattern, signs string, with func(m []string) string) {
-		if ContainsFold(text, strings.Split(signs, " ")...) {
-			text = p().ReplaceAllStringFunc(text, func(s string) string { return with(p().FindStringSubmatch(s)) })
+		for sign := range strings.SplitSeq(signs, " ") {
+			// Each line of a log may have a plus in its offset, but only a loose one has a space.
+			if strings.Contains(lower, sign) && (sign != "+" || strings.Contains(lower, "+ ")) {
+				text = p().ReplaceAllStringFunc(text, func(s string) string { return with(p().FindStringSubmatch(s)) })
+				return
+			}
 		}
 	}
 	replace(halfBefore, "午 上 晨 오", func(m []string) string {

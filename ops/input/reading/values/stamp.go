@@ -393,6 +393,16 @@ var (
 	nameBefore = lazy.Regexp(`[\pL\d][-_.=\[]$`)
 )
 
+// MayHaveYear is false for a text in which [Years] finds nothing, with its times or without.
+func MayHaveYear(text string) bool {
+	for number := range strings.FieldsFuncSeq(text, func(r rune) bool { return r < '0' || r > '9' }) {
+		if len(number) == 4 && strings.HasPrefix(number, "20") {
+			return true
+		}
+	}
+	return strings.Contains(text, "'")
+}
+
 // Years yields each number that could be a year, with its place in a text without its times.
 func Years(rest string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
