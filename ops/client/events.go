@@ -39,25 +39,44 @@ func (c *Client) Follow(ctx context.Context, after string) iter.Seq2[Event, erro
 
 func (c *Client) iterateEvents(ctx context.Context, after string, follow bool) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
-		r := &desk.EventsRequest{After: after, Wait: follow}
-		for {
-			v, err := c.fetchEventsWithRetry(ctx, r)
+		for b, err := range c.Batches(ctx, after, follow) {
 			if err != nil {
-				yield(Event{}, toClientError(ctx, err))
+				yield(Event{}, err)
 				return
 			}
-			if slices.ContainsFunc(v.Events, func(e Event) bool { return e.Type == desk.EventPublished }) {
+			for _, e := range b.Events {
+				if !yield(e, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Batch holds the Events of one answer of a node, which may be none. Next is the cursor after them,
+// and More says whether the log already goes on from there.
+type Batch = desk.EventsView
+
+// Batches is like [Client.Events], or with follow like [Client.Follow]. It is for programs that
+// store the result of many events at once.
+func (c *Client) Batches(ctx context.Context, after string, follow bool) iter.Seq2[*Batch, error] {
+	return func(yield func(*Batch, error) bool) {
+		r := &desk.EventsRequest{After: after, Wait: follow}
+		for {
+			b, err := c.fetchEventsWithRetry(ctx, r)
+			if err != nil {
+				yield(nil, toClientError(ctx, err))
+				return
+			}
+			if slices.ContainsFunc(b.Events, func(e Event) bool { return e.Type == desk.EventPublished }) {
 				// Fetch the new documents, because a new directory may list other nodes.
 				if _, err := c.refreshDocuments(ctx, 0); err != nil && ctx.Err() == nil {
 					c.reportNonFatalError(fmt.Errorf("cannot fetch new documents: %w", err))
 				}
 			}
-			for _, e := range v.Events {
-				if !yield(e, nil) {
-					return
-				}
-			}
-			if r.After = v.Next; !follow && !v.More {
+			r.After = b.Next
+			isLast := !follow && !b.More
+			if !yield(b, nil) || isLast {
 				return
 			}
 		}

@@ -43,8 +43,29 @@ type Statement struct {
 // If no node within reach is current, a retraction may be missing. Read then returns the statement
 // together with an error of the code "old-answer".
 func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
+	return readCurrent(ctx, func(ctx context.Context) (*Statement, error) {
+		v, st, err := c.currentSession().Connection().Find(ctx, form.PlainID(id))
+		if err != nil {
+			return nil, err
+		}
+		read, err := c.verifyAndOpen(ctx, v, st)
+		if err != nil {
+			return nil, err
+		}
+		if err := c.currentSession().Reader().MarkRetracted(ctx, &v.Item); err != nil {
+			return nil, err
+		}
+		if r := v.Item.Retracted; r != nil {
+			read.Retracted = r.Issued.Std()
+		}
+		return read, c.completeReport(ctx, &v.Item, read)
+	})
+}
+
+// readCurrent calls read, and adds the error "old-answer" if that has used a stale answer.
+func readCurrent(ctx context.Context, read func(context.Context) (*Statement, error)) (*Statement, error) {
 	ctx = desk.TrackStale(ctx)
-	st, err := c.readAndVerify(ctx, form.PlainID(id))
+	st, err := read(ctx)
 	if err != nil {
 		return nil, toClientError(ctx, query.DoubtIfStale(ctx, err))
 	}
@@ -52,12 +73,9 @@ func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
 	return st, officer.CheckAge(ctx)
 }
 
-func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, error) {
+// verifyAndOpen checks the signatures and the body of a statement that a node has shown.
+func (c *Client) verifyAndOpen(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (_ *Statement, err error) {
 	s := c.currentSession()
-	v, st, err := s.Connection().Find(ctx, id)
-	if err != nil {
-		return nil, err
-	}
 	show := "hotline show " + st.ID.Short()
 	if s.Profile().Verify(st) != nil {
 		// The author may be listed only in a newer directory, so fetch documents and verify again.
@@ -81,20 +99,16 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 		return nil, fault.Refuse(hotline.CodeUnreadable, show+" shows its header",
 			"the content of %s %s cannot be read: %s", st.Header.Kind, st.ID.Short(), prose.OneLine(why))
 	}
-	if err := s.Reader().MarkRetracted(ctx, &v.Item); err != nil {
-		return nil, err
-	}
-	read := &Statement{Statement: st, Body: body, Text: history.TextOf(body), Facts: history.IncidentFactsOf(body),
-		Observations: history.TrafficOf(body), documents: s.Documents}
-	if r := v.Item.Retracted; r != nil {
-		read.Retracted = r.Issued.Std()
-	}
-	report := read.Report()
-	if err := s.Reader().CompleteReport(ctx, &v.Item, st, report); err != nil {
-		return nil, err
-	}
-	read.known = indicators.Report{Nodes: report.Nodes, Spared: report.Spared, Foreign: report.Foreign, Case: report.Case}
-	return read, nil
+	return &Statement{Statement: st, Body: body, Text: history.TextOf(body), Facts: history.IncidentFactsOf(body),
+		Observations: history.TrafficOf(body), documents: s.Documents}, nil
+}
+
+// completeReport looks up what the export of a statement needs from our log and our settings.
+func (c *Client) completeReport(ctx context.Context, it *desk.InboxItem, st *Statement) error {
+	report := st.Report()
+	err := c.currentSession().Reader().CompleteReport(ctx, it, st.Statement, report)
+	st.known = indicators.Report{Nodes: report.Nodes, Spared: report.Spared, Foreign: report.Foreign, Case: report.Case}
+	return err
 }
 
 // Export returns the statement in the format of another tool: "stix" for a STIX 2.1 bundle, or

@@ -3,6 +3,7 @@ package spared
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -81,6 +82,7 @@ func Parse(data []byte) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.digest = sha256.Sum256(data)
 	b.indexParents()
 	networks, err := b.spare.IPSet()
 	forced, forcedErr := b.force.IPSet()

@@ -7,6 +7,7 @@ package spared
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"net/netip"
 	"slices"
 	"sort"
@@ -107,6 +108,7 @@ func parseAddresses(text string) (list []netip.Addr) {
 type List struct {
 	err     error
 	path    string // of its file, or ""
+	digest  [sha256.Size]byte
 	isMISP  bool
 	skipped int
 	// networks and forcedNetworks are sorted, and their ranges do not overlap.
@@ -129,6 +131,9 @@ func (l *List) Err() error {
 
 // Path returns the file from which the list was read, or "".
 func (l *List) Path() string { return cmp.Or(l, empty).path }
+
+// Digest identifies the content from which the list was parsed.
+func (l *List) Digest() [sha256.Size]byte { return cmp.Or(l, empty).digest }
 
 // Skipped counts the entries of a MISP warning list that could not be used.
 func (l *List) Skipped() int { return cmp.Or(l, empty).skipped }

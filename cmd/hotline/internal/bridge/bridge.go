@@ -3,7 +3,8 @@
 //
 // The log is the only queue. Each target follows it with its own goroutine and its own stored
 // cursor, which moves only after the target has accepted a statement. So a target that is down
-// delays no other and loses nothing, and a statement may arrive twice, under the same id.
+// delays no other and loses nothing, and a statement may arrive twice, under the same id. A
+// feed ignores repeated statements, so it stores many at once (round.go).
 //
 // A feed includes hashes.csv for MISP's cache. MISP's database refuses characters above U+FFFF, so
 // titles, comments and tags spell them like [U+1F525].
@@ -90,7 +91,7 @@ func (b *Bridge) Run(ctx context.Context) error {
 // RunOnce serves all targets up to the end of the log, and returns the errors of those that fail.
 func (b *Bridge) RunOnce(ctx context.Context) error {
 	return b.forEachTarget(func(t *target) error {
-		if err := t.deliverAll(ctx, t.client.Events); err != nil {
+		if err := t.deliverAll(ctx, false); err != nil {
 			t.recordFailure(err)
 			return fault.Refuse(codeTarget, "nothing is lost: correct the cause, and run the bridge again",
 				"target %s: %v", t.Name, err)

@@ -69,6 +69,15 @@ func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.
 		Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}}, Re: &hotline.ID{re}}}
 }
 
+func deliverAndFlush(t *testing.T, f *feed, it *outgoingStatement) error {
+	return errors.Join(f.deliver(t.Context(), it), flush(f))
+}
+
+func flush(f *feed) error {
+	_, err := f.flush(false)
+	return err
+}
+
 func TestFeed(t *testing.T) {
 	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{hotline.TLPRed}, list: new(sparedList)}
 	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com")
@@ -79,7 +88,7 @@ func TestFeed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, it := range items {
-			if err := f.deliver(t.Context(), it); err != nil {
+			if err := deliverAndFlush(t, f, it); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -129,7 +138,7 @@ func TestCaseKeepsItsHighestPrecedence(t *testing.T) {
 	deliver := func(it *outgoingStatement, p hotline.Precedence, want ...string) {
 		t.Helper()
 		it.statement.Header.Precedence = p
-		if err := f.deliver(t.Context(), it); err != nil {
+		if err := deliverAndFlush(t, f, it); err != nil {
 			t.Fatal(err)
 		}
 		for _, tag := range want {
@@ -161,27 +170,9 @@ func targetOver(t *testing.T, s sink, log ...*outgoingStatement) *target {
 		}}
 }
 
-// Promise: a group's statement does not tell a target of a statement above its ceiling.
-func TestStatementsOfTheGroupFollowTheirSubject(t *testing.T) {
-	var x *target
-	for _, kind := range []hotline.Kind{hotline.KindNonDelivery, hotline.KindAcknowledgement} {
-		for re, want := range map[byte]bool{2: false, 3: true, 4: true, 5: true} {
-			about := statementItem(9, kind, "XB", hotline.TLPAmber, re, "")
-			x = targetOver(t, nil, statementItem(2, hotline.KindAlert, "XA", hotline.TLPAmber, 0, ""),
-				statementItem(3, hotline.KindAlert, "XA", hotline.TLPRed, 0, ""),
-				statementItem(4, hotline.KindEscalation, "XB", hotline.TLPAmber, 3, ""), about)
-			if got, err := x.refersToRestrictedStatement(t.Context(), about.event); got != want || err != nil {
-				t.Errorf("%s about statement %d: withheld %t, %v", kind, re, got, err)
-			}
-		}
-	}
-	x.find = func(context.Context, hotline.ID) (*hotline.Statement, error) {
-		return nil, hotline.Refuse(hotline.CodeNotFound, "no statement has this id")
-	}
-	unknown := statementItem(8, hotline.KindAlert, "XA", hotline.TLPAmber, 0, "").event
-	if _, err := x.refersToRestrictedStatement(t.Context(), unknown); err == nil {
-		t.Error("an alert that a node cannot find yet is not tried again")
-	}
+// Promise: a key that the group refuses is not taken for a label that is too strict.
+func TestRefusedKeyWithholdsNothing(t *testing.T) {
+	x := targetOver(t, nil)
 	x.find = func(context.Context, hotline.ID) (*hotline.Statement, error) { return nil, desk.ErrKeyRefused }
 	if _, err := x.findIfTLPAllows(t.Context(), hotline.ID{2}); err == nil {
 		t.Error("a refused key must fail the delivery, not withhold a statement for good")
@@ -199,11 +190,12 @@ func TestWithheldRetractionEndsItsAlert(t *testing.T) {
 		var err error
 		if overtakes {
 			x = targetOver(t, f)
-			err = errors.Join(x.handleEvent(ctx, retraction), f.deliver(ctx, alert),
+			err = errors.Join(x.handleEvent(ctx, retraction, nil), f.deliver(ctx, alert),
 				x.sendDeferredRetractionNotice(ctx, alert.event))
 		} else {
-			err = errors.Join(f.deliver(ctx, alert), x.handleEvent(ctx, retraction))
+			err = errors.Join(f.deliver(ctx, alert), x.handleEvent(ctx, retraction, nil))
 		}
+		err = errors.Join(err, flush(f))
 		if got := event(); err != nil || !strings.Contains(got, "hotline:retracted") ||
 			strings.Contains(got, `"to_ids": true`) || strings.Contains(got, retraction.ID.Short()) {
 			t.Errorf("overtakes %t: %v\n%s", overtakes, err, got)

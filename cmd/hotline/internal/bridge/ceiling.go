@@ -51,23 +51,6 @@ func (t *target) labelOf(ctx context.Context, st *hotline.Statement) (hotline.TL
 	return desk.LabelOf(st, func(id hotline.ID) (*hotline.Statement, error) { return t.findIfKeyAllows(ctx, id) })
 }
 
-// refersToRestrictedStatement reports whether the statement of an event takes a label from its
-// subject that the target may not get. Older nodes give events only the statement's own label.
-func (t *target) refersToRestrictedStatement(ctx context.Context, e *client.Event) (bool, error) {
-	if t.TLP.allows(hotline.TLPRed) {
-		return false, nil
-	}
-	st, err := t.find(ctx, e.ID)
-	switch {
-	case err != nil && isAboveKey(err):
-		return true, nil
-	case err != nil: // also "not found", which a node that lags may say: the statement must not be lost
-		return true, fault.Explain(err)
-	}
-	label, err := t.labelOf(ctx, st)
-	return label < st.Label() && !t.TLP.allows(label), err
-}
-
 // announceRetraction handles a retraction whose TLP label is too strict for the target: it sends a
 // notice without the content. It also stores the time, because a retraction can arrive before the
 // statement that it retracts.

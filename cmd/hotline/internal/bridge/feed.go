@@ -20,9 +20,10 @@ import (
 )
 
 // feed keeps a MISP feed directory with one event for each case. The directory is derived from the
-// records of the cases, so it is repaired at each start. An event never leaves it, because MISP
-// would keep its copy: each version withdraws what the one before had and it lacks. Both the record
-// and the directory hold that version, so either may be lost.
+// records of the cases, so a start repairs it unless it is as the bridge left it (stamp.go). An
+// event never leaves it, because MISP would keep its copy: each version withdraws what the one
+// before had and it lacks. Both the record and the directory hold that version, so either may be
+// lost.
 type feed struct {
 	dir     string // the feed, for a web server or a MISP on this machine
 	cases   string // directory with one caseRecord for each case
@@ -32,11 +33,25 @@ type feed struct {
 	// confirmationsOfEnd is the target's method of that name.
 	confirmationsOfEnd func(context.Context, hotline.CaseID) ([]string, error)
 
-	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
-	hashes   map[string][]byte          // its lines of hashes.csv, by event UUID
+	// staged holds the records that have been read since the last flush, by path.
+	staged map[string]stagedRecord
+	stamp  stamp
+	// manifest holds the feed's manifest entries, and hashes its lines of hashes.csv, by event UUID.
+	// They are nil until they are needed. unlisted counts the changes that their files lack.
+	manifest map[string]json.RawMessage
+	hashes   map[string][]byte
+	unlisted int
 	// inherited has the UUIDs of the events that were published from records since removed. They
 	// stay as they are until the log has been read, or MISP could fetch a retracted value anew.
 	inherited map[string]bool
+}
+
+type stagedRecord struct {
+	caseRecord
+	changed bool
+	// endChecked is set once EndConfirmedIn follows the log. One check serves a whole batch, because
+	// the log already has all its statements.
+	endChecked bool
 }
 
 const (
@@ -52,7 +67,18 @@ func (f *feed) accepts(e *client.Event) bool {
 }
 
 func (f *feed) initStorage() error {
-	if err := errors.Join(makeDir(f.cases, 0o700), makeDir(f.dir, 0o750)); err != nil {
+	f.staged, f.unlisted = map[string]stagedRecord{}, 0
+	f.manifest, f.hashes, f.inherited = nil, nil, nil
+	f.stamp = newStamp(f)
+	if f.stamp.holds() {
+		return nil
+	}
+	return f.repair()
+}
+
+// repair brings every file of the feed up to date, except the inherited events.
+func (f *feed) repair() error {
+	if err := errors.Join(makeDir(f.cases, 0o700), makeDir(f.dir, 0o750), f.stamp.remove()); err != nil {
 		return err
 	}
 	f.loadManifest()
@@ -60,6 +86,23 @@ func (f *feed) initStorage() error {
 		return err
 	}
 	return f.writeManifest()
+}
+
+// prepareChange loads the manifest, if the stamp has made that needless so far.
+func (f *feed) prepareChange() error {
+	if f.manifest == nil {
+		f.loadManifest()
+		clear(f.inherited)
+		if !f.stamp.holds() { // somebody has changed the feed since the start
+			if err := f.repair(); err != nil {
+				return err
+			}
+			if err := f.publishInherited(); err != nil {
+				return err
+			}
+		}
+	}
+	return f.stamp.remove()
 }
 
 // loadManifest takes over the entries of the events that the directory has. What cannot be read is
@@ -105,9 +148,16 @@ func (f *feed) publishRecords(logIsRead bool) error {
 	return nil
 }
 
-// caughtUp publishes the inherited events anew. One of which the log gave nothing is withdrawn if
-// it is above the ceiling. Otherwise it stays: a recovered log may lack old cases.
 func (f *feed) caughtUp() error {
+	if err := f.publishInherited(); err != nil {
+		return err
+	}
+	return f.stamp.write()
+}
+
+// publishInherited publishes the inherited events anew. One of which the log gave nothing is
+// withdrawn if it is above the ceiling. Otherwise it stays: a recovered log may lack old cases.
+func (f *feed) publishInherited() error {
 	if len(f.inherited) == 0 {
 		return nil
 	}
@@ -131,14 +181,14 @@ func (f *feed) caughtUp() error {
 }
 
 func (f *feed) deliver(ctx context.Context, it *outgoingStatement) error {
-	return f.changeCase(it.event.Case, func(r *caseRecord) (bool, error) {
+	return f.changeCase(it.event.Case, func(r *stagedRecord) (bool, error) {
 		changed := r.addStatement(it)
-		if !r.mentionsEnd() {
+		if r.endChecked || !r.mentionsEnd() {
 			return changed, nil
 		}
 		ids, err := f.confirmationsOfEnd(ctx, *it.event.Case)
 		changed = changed || !slices.Equal(ids, r.EndConfirmedIn)
-		r.EndConfirmedIn = ids
+		r.EndConfirmedIn, r.endChecked = ids, true
 		return changed, err
 	})
 }
@@ -146,25 +196,62 @@ func (f *feed) deliver(ctx context.Context, it *outgoingStatement) error {
 // retractWithdrawn applies the retraction of a statement that the feed has had, although both are
 // above its ceiling by now.
 func (f *feed) retractWithdrawn(e *client.Event) error {
-	return f.changeCase(e.Case, func(r *caseRecord) (bool, error) {
+	return f.changeCase(e.Case, func(r *stagedRecord) (bool, error) {
 		return slices.Contains(r.Withdrawn, e.Re.String()) && r.addRetraction(e, e.Time.Std()), nil
 	})
 }
 
-func (f *feed) changeCase(c *hotline.CaseID, change func(*caseRecord) (changed bool, _ error)) error {
+// changeCase changes the record of a case in memory. It keeps nothing of a change that fails.
+func (f *feed) changeCase(c *hotline.CaseID, change func(*stagedRecord) (changed bool, _ error)) error {
 	path := filepath.Join(f.cases, caseFileName(c))
-	r := caseRecord{Case: c.Key()}
-	if err := readJSON(path, &r); err != nil {
+	r, ok := f.staged[path]
+	if !ok {
+		r.Case = c.Key()
+		if err := readJSON(path, &r.caseRecord); err != nil {
+			return err
+		}
+	}
+	changed, err := change(&r)
+	if err != nil {
 		return err
 	}
-	if changed, err := change(&r); err != nil || !changed {
-		return err
+	r.changed = r.changed || changed
+	f.staged[path] = r
+	return nil
+}
+
+// flush stores the changed records and publishes their events. It reports whether all statements
+// so far are safe, which they are once the manifest lists them.
+//
+// The manifest has every case. So while more statements follow, it waits until a quarter of it has
+// changed, or copying a log would take quadratic time.
+func (f *feed) flush(more bool) (safe bool, err error) {
+	maps.DeleteFunc(f.staged, func(_ string, r stagedRecord) bool { return !r.changed })
+	if len(f.staged) > 0 {
+		if err := f.prepareChange(); err != nil {
+			return false, err
+		}
 	}
-	// Write the manifest last, so that it never announces an event version whose file is missing.
-	if err := f.storeAndPublish(path, &r, true); err != nil {
-		return err
+	for path, r := range f.staged {
+		if err := f.storeAndPublish(path, &r.caseRecord, true); err != nil {
+			return false, err
+		}
 	}
-	return f.writeManifest()
+	clear(f.staged)
+
+	if f.unlisted > 0 {
+		if more && f.unlisted < len(f.manifest)/4 {
+			return false, nil
+		}
+		// Write the manifest last, so that it never announces an event version whose file is missing.
+		if err := f.writeManifest(); err != nil {
+			return false, err
+		}
+	}
+	if !more && len(f.inherited) == 0 {
+		err = f.stamp.write()
+	}
+	return err == nil, err
 }
 
 // storeAndPublish stores a record at path if it changes or has changed, and then updates its event.
@@ -272,10 +359,11 @@ func (f *feed) writeEvent(e *indicators.FeedEvent) error {
 	if e == nil {
 		return nil
 	}
-	if err := writeIfChanged(filepath.Join(f.dir, e.UUID+".json"), e.File); err != nil {
+	if err := f.writeFile(e.UUID+".json", e.File); err != nil {
 		return err
 	}
 	f.manifest[e.UUID], f.hashes[e.UUID] = e.Manifest, e.Hashes
+	f.unlisted++
 	return nil
 }
 
@@ -284,14 +372,22 @@ func (f *feed) writeManifest() error {
 	for _, uuid := range slices.Sorted(maps.Keys(f.hashes)) {
 		hashes = append(hashes, f.hashes[uuid]...)
 	}
-	if err := writeIfChanged(filepath.Join(f.dir, hashesFile), hashes); err != nil {
+	if err := f.writeFile(hashesFile, hashes); err != nil {
 		return err
 	}
 	data, err := json.Marshal(f.manifest)
 	if err != nil {
 		return err
 	}
-	return writeIfChanged(filepath.Join(f.dir, manifestFile), data)
+	f.unlisted = 0
+	return f.writeFile(manifestFile, data)
+}
+
+func (f *feed) writeFile(name string, data []byte) error {
+	if err := writeIfChanged(filepath.Join(f.dir, name), data); err != nil {
+		return err
+	}
+	return f.stamp.note(name)
 }
 
 // writeIfChanged replaces a file of the feed atomically, unless it has this content already.

@@ -150,12 +150,13 @@ func (x *followedFeed) send(it *outgoingStatement) {
 	x.log = append(x.log, it)
 	it.event.Type, it.event.To = desk.EventReceived, []hotline.Party{"XB"}
 	if x.ceiling.allows(it.event.TLP) {
-		x.must(x.deliver(x.Context(), it))
+		x.must(deliverAndFlush(x.T, x.feed, it))
 		return
 	}
 	target := targetOver(x.T, x.feed, x.log...)
 	target.TLP = x.ceiling
-	x.must(target.handleEvent(x.Context(), it.event))
+	x.must(target.handleEvent(x.Context(), it.event, nil))
+	x.must(flush(x.feed))
 }
 
 func (x *followedFeed) alert(n byte, label hotline.TLP, state, source string) {
@@ -376,7 +377,7 @@ func TestEndTagFollowsTheCeiling(t *testing.T) {
 	}
 	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPAmber, 0, "one.example.com")
 	for _, it := range []*outgoingStatement{alert, word} {
-		if err := f.deliver(t.Context(), it); err != nil {
+		if err := deliverAndFlush(t, f, it); err != nil {
 			t.Fatal(err)
 		}
 	}

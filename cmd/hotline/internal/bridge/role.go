@@ -65,7 +65,7 @@ func (t *target) confirmRole(ctx context.Context) error {
 }
 
 // hasNewerDirectory asks the group whether it has a newer directory of ours than the session. It
-// runs before each delivery, so it claims to have all other documents.
+// runs for each delivery, so it claims to have all other documents.
 func hasNewerDirectory(ctx context.Context, s *officer.Session) (newer bool, err error) {
 	req := &desk.DocumentsRequest{Convention: math.MaxInt32}
 	for _, p := range s.Documents.Parties() {

@@ -1,13 +1,11 @@
 package bridge
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"iter"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -36,7 +34,8 @@ type sink interface {
 	caughtUp() error
 	// accepts reports whether the sink has a use for the statement of an event.
 	accepts(*client.Event) bool
-	// deliver returns nil once the statement is safe at the target. It may get one twice.
+	// deliver returns nil once the statement is safe at the target, except in a feed, which needs a
+	// flush after it. It may get a statement twice.
 	deliver(context.Context, *outgoingStatement) error
 }
 
@@ -62,6 +61,9 @@ type target struct {
 	list sparedList // zero unless the sink is a feed
 	dir  string     // directory of the target's stored state
 	log  *slog.Logger
+
+	// handled is the cursor up to which the sink has got the events, and stored that in the file.
+	handled, stored string
 
 	pause    time.Duration // delay before the next attempt; 0 while the target works
 	refused  string        // see progress
@@ -107,7 +109,7 @@ func (t *target) logList() {
 // deliverAndRetry is followLog for one version of the list.
 func (t *target) deliverAndRetry(ctx context.Context) error {
 	for {
-		err := t.deliverAll(ctx, t.client.Follow)
+		err := t.deliverAll(ctx, true)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -123,79 +125,17 @@ func (t *target) deliverAndRetry(ctx context.Context) error {
 	}
 }
 
-// deliverAll delivers the statements after the stored cursor, until the events end or one fails.
-func (t *target) deliverAll(ctx context.Context,
-	events func(context.Context, string) iter.Seq2[client.Event, error]) error {
-	for {
-		err := t.deliverRound(ctx, events)
-		if err != nil && isAboveKey(err) {
-			err = cmp.Or(t.confirmRole(ctx), err)
-		}
-		// The pause lets the nodes close the connections that still have the former role.
-		if !errors.Is(err, errNewDirectory) || !timing.Sleep(ctx, minPause) {
-			return err
-		}
-	}
-}
-
-// deliverRound is deliverAll under one directory of our party.
-func (t *target) deliverRound(ctx context.Context,
-	events func(context.Context, string) iter.Seq2[client.Event, error]) error {
-	if err := makeDir(t.dir, 0o700); err != nil {
-		return err
-	}
-	p, err := t.loadProgress()
-	if err != nil {
-		return err
-	}
-	t.refused, t.withheld = p.Refused, p.Withheld
-	if err := t.sink.initStorage(); err != nil {
-		return err
-	}
-	handle := func(events iter.Seq2[client.Event, error]) error {
-		for e, err := range events {
-			// Without the check at a new document, a lowered role would only look like a quiet log.
-			movesCursor := t.wantsEvent(&e) || e.Type == desk.EventRecovered
-			if err == nil && (movesCursor || e.Type == desk.EventPublished) {
-				err = t.confirmRole(ctx)
-			}
-			if err == nil {
-				err = t.handleEvent(ctx, &e)
-			}
-			if err != nil {
-				return err
-			}
-			p.Cursor = e.Cursor
-		}
-		return nil
-	}
-	// Catch up first, so that an old failure is cleared even if no statement waits.
-	if err := handle(t.client.Events(ctx, p.Cursor)); err != nil {
-		return err
-	}
-	if err := t.confirmRole(ctx); err != nil {
-		return err
-	}
-	if err := t.sink.caughtUp(); err != nil {
-		return err
-	}
-	if err := t.recordSuccess(p.Cursor); err != nil {
-		return err
-	}
-	return handle(events(ctx, p.Cursor))
-}
-
 // wantsEvent reports whether an event has a statement for this target, whatever its label.
 func (t *target) wantsEvent(e *client.Event) bool {
 	return (e.Type == desk.EventReceived || e.Type == desk.EventAccepted) &&
 		!e.Time.Std().Before(t.Since.at) && t.sink.accepts(e)
 }
 
-// handleEvent delivers the statement of an event, if the target may have it, and stores the cursor.
-func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
+// handleEvent delivers the statement of an event, if the target may have it. The event's label
+// already covers that of the statement's subject.
+func (t *target) handleEvent(ctx context.Context, e *client.Event, fetched *client.Prefetched) error {
 	if e.Type == desk.EventRecovered {
 		t.log.Warn("the log was recovered", "consequence", e.Text)
-		return t.recordSuccess(e.Cursor)
 	}
 	if !t.wantsEvent(e) {
 		return nil
@@ -209,16 +149,9 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		if e.TLP >= t.keyCeiling { // events also list a retraction that the key may not read
 			t.withheld++
 		}
-		return t.recordSuccess(e.Cursor)
+		return nil
 	}
-	switch above, err := t.refersToRestrictedStatement(ctx, e); {
-	case err != nil:
-		return err
-	case above:
-		t.log.Info("withheld: it is about a statement that the target may not get", "kind", e.Kind, "id", e.ID.Short())
-		return t.recordSuccess(e.Cursor)
-	}
-	st, err := t.client.Read(ctx, e.ID.String())
+	st, err := fetched.Read(ctx, e)
 	it := &outgoingStatement{event: e, statement: st}
 	switch f, _ := errors.AsType[*client.Error](err); {
 	case f != nil && (f.Code == string(hotline.CodeUnreadable) || f.Code == string(hotline.CodeBadSignature)):
@@ -229,18 +162,11 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		return err
 	case !t.TLP.allows(st.Label()):
 		return fmt.Errorf("%w: statement %s is signed as %s, not %s", desk.ErrAnswer, e.ID.Short(), st.Label(), e.TLP)
-	default:
-		// Do not mark the statement as retracted here: the target gets the retraction, or a notice
-		// of it, separately.
-		st.Retracted = time.Time{}
 	}
 	if err := t.deliver(ctx, it); err != nil {
 		return err
 	}
-	if err := t.sendDeferredRetractionNotice(ctx, e); err != nil {
-		return err
-	}
-	return t.recordSuccess(e.Cursor)
+	return t.sendDeferredRetractionNotice(ctx, e)
 }
 
 // contentRefusal and partialDelivery are the errors of page.NewForwarder that no retry would cure.
@@ -291,6 +217,7 @@ func (t *target) recordSuccess(cursor string) error {
 	if err := writeJSON(filepath.Join(t.dir, progressFile), p); err != nil {
 		return err
 	}
+	t.stored = cursor
 	if t.pause > 0 {
 		t.pause = 0
 		t.log.Info("the target works again")
