@@ -82,5 +82,12 @@ func TestRoundTrips(t *testing.T) {
 			run(6, "XA-L1", "send text --to XB --text Noted.")
 		}
 		run(5, "XB-L1", "inbox")
+
+		config := filepath.Join(w.Parties[1].Officer("L1").Home, "bridge.toml")
+		const feed = "[[target]]\nname = 'misp'\nkind = 'misp'\ndir = 'feed'\ntlp = 'AMBER'\n"
+		if err := os.WriteFile(config, []byte(feed), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		run(8, "XB-L1", "bridge --once")
 	})
 }
