@@ -156,13 +156,14 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*dossier.Dossier,
 				exports.Rename(exports.Forks[0]))
 		}
 		opt.Forks = exports.Forks
-		id, err := export.FindCase(exports.Dirs, args[0])
+		var trails export.Trails
+		id, err := trails.FindCase(exports.Dirs, args[0])
 		if err == nil {
 			sum, err = dossier.Write(cmd.Context(), r.out, id, exports.Dirs, r.disclosed.files, opt)
 		}
 		if err == nil {
 			hideProgress()
-			r.nameLinkedCases(cmd.ErrOrStderr(), exports.Dirs, id, args[1:])
+			r.nameLinkedCases(cmd.ErrOrStderr(), &trails, id, args[1:])
 		}
 		return err
 	})
@@ -175,8 +176,8 @@ const maxLinkedCases = 20
 // nameLinkedCases tells the maker of a dossier about the cases from or to which its request was
 // forwarded. The dossier itself must not name them: its readers may not learn who the first victim
 // is.
-func (r *dossierFlags) nameLinkedCases(w io.Writer, dirs []string, id hotline.CaseID, given []string) {
-	linked, err := export.LinkedCases(dirs, id)
+func (r *dossierFlags) nameLinkedCases(w io.Writer, trails *export.Trails, id hotline.CaseID, given []string) {
+	linked, err := trails.LinkedCases(id)
 	if err != nil {
 		fmt.Fprintf(w, "NOT SEARCHED: whether a request of this case was forwarded: %v\n", err)
 	}

@@ -170,7 +170,11 @@ func TestLinkedCases(t *testing.T) {
 	other, dirs := a.askToStop("XC"), w.exports()
 	for from, want := range map[*hotline.Statement][]hotline.CaseID{other: nil,
 		q: {*onward.InCase(), *last.InCase()}, last: {*onward.InCase(), *q.InCase()}} {
-		if got, err := export.LinkedCases(dirs, *from.InCase()); err != nil || !slices.Equal(got, want) {
+		var trails export.Trails
+		if _, err := trails.FindCase(dirs, from.InCase().Key()); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := trails.LinkedCases(*from.InCase()); err != nil || !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v; %v", got, want, err)
 		}
 	}

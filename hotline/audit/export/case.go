@@ -97,6 +97,12 @@ func ParseCase(s string) (id hotline.CaseID, err error) {
 // id. If no case begins so, it may be the id of a statement in the case. FindCase reads each export
 // once.
 func FindCase(dirs []string, name string) (hotline.CaseID, error) {
+	return new(Trails).FindCase(dirs, name)
+}
+
+// FindCase is like the function of that name. On its way it notes the forwarded requests.
+func (t *Trails) FindCase(dirs []string, name string) (hotline.CaseID, error) {
+	*t = Trails{dirs: dirs, onward: map[hotline.ID][]hotline.CaseID{}}
 	party, digits, ok := strings.Cut(name, "/")
 	if !ok {
 		party, digits = "", name
@@ -123,17 +129,18 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 			if e == nil {
 				return nil
 			}
-			if e.Scope.Case == nil {
-				if len(found)+len(byStatement) == 0 && outside == nil {
-					if st := StatementOf(content); st != nil && st.InCase() == nil && strings.HasPrefix(st.ID.String(), digits) {
-						outside = st
-					}
-				}
+			if e.Scope.Case != nil {
+				note(&found, e.Scope.Case, e.Scope.Case.ID)
+			}
+			st := StatementOf(content)
+			if st == nil {
 				return nil
 			}
-			note(&found, e.Scope.Case, e.Scope.Case.ID)
-			if st := StatementOf(content); st != nil {
+			t.noteIfForwarded(st)
+			if e.Scope.Case != nil {
 				note(&byStatement, st.InCase(), st.ID)
+			} else if outside == nil && st.InCase() == nil && strings.HasPrefix(st.ID.String(), digits) {
+				outside = st
 			}
 			return nil
 		})
