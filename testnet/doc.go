@@ -7,6 +7,7 @@
 //
 //	story       up: the demonstration, its report, and the desks to practise at;
 //	            partner: the other party for people who practise the setup
+//	practice    practice: five guided tasks for a new officer
 //	bench       bench: the figures of this machine, each beside its floor
 //	faults      faults: each promise under kills, cuts, stalled disks and flipped bits
 //	departures  departures: a party violates the protocol, and the auditor must see it

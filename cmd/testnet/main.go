@@ -1,6 +1,7 @@
 // Command testnet runs a network of parties on this machine. "up" demonstrates a warning from
-// detection to audit, "bench" measures performance, "faults" injects faults, and "departures" lets
-// one party violate the protocol. Package testnet says where each verb's code is.
+// detection to audit, "practice" trains an officer, "bench" measures performance, "faults" injects
+// faults, and "departures" lets one party violate the protocol. Package testnet says where each
+// verb's code is.
 //
 // Each node is a separate process, started by re-executing this program. Nothing else needs to be
 // built, and all nodes have the same version.
@@ -102,7 +103,7 @@ func newRootCmd() *cobra.Command {
 		root.AddCommand(&cobra.Command{Use: role.use, Short: role.short, Args: cobra.ExactArgs(1), Hidden: true,
 			RunE: func(_ *cobra.Command, args []string) error { return role.run(args[0]) }})
 	}
-	root.AddCommand(cmd, newPartnerCmd(), newConformCmd(), newFaultsCmd(), newDeparturesCmd(), newLifetimeCmd(), newBenchCmd())
+	root.AddCommand(cmd, newPracticeCmd(), newPartnerCmd(), newConformCmd(), newFaultsCmd(), newDeparturesCmd(), newLifetimeCmd(), newBenchCmd())
 	return root
 }
 
@@ -181,6 +182,9 @@ func (u *upCommand) newNetwork() (*network.Network, error) {
 // runNetwork starts the network, plays the demonstration, and serves desks until Ctrl-C.
 func (u *upCommand) runNetwork(ctx context.Context, w *network.Network, begin time.Time,
 	jsonOut, textOut io.Writer) error {
+	if err := markForPractice(w); err != nil {
+		return err
+	}
 	if err := w.Start(ctx); err != nil {
 		return err
 	}

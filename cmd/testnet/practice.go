@@ -1,128 +1,112 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
-	"net/url"
-	"path/filepath"
-	"strings"
-	"time"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/desktop"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/console"
-	"example.org/hotline/ops/party/config"
 	"example.org/hotline/testnet/network"
+	"example.org/hotline/testnet/practice"
 )
 
-// desks lists the consoles that stay open after the story, with what a newcomer can do at each.
-var desks = []struct {
-	party     int
-	post, use string
-}{
-	{1, "L1", "XB's liaison: a FLASH waits here. Acknowledge it, then write to XA."},
-	{0, "O1", "XA's operator: sensor hits wait. Warn XB, report on a case, search."},
-	{0, "R1", "XA's releaser: rings when the operator has written a warning."},
-	{0, "L1", "XA's liaison: gets what XB writes."},
-	{1, "O1", "XB's operator: its sensor sees an attack from XA. Ask XA to stop it. XA has also announced a scan."},
-	{1, "R1", "XB's releaser."},
-	{0, "L2", "XA's second liaison: takes over the shift from the first."},
-	{1, "L2", "XB's second liaison: takes over the shift from the first."},
-	{1, "A1", "XB's authority: votes on XA's question, and keeps the rota under Shift."},
+// practiceCommand holds the flags of testnet practice.
+type practiceCommand struct {
+	language             string
+	byAddress, noBrowser bool
 }
 
-// pagesFile is the file in the network's directory that receives what would go to pagers.
-const pagesFile = "pages.ndjson"
-
-// addFilePageChannel configures a node to append its pages to a file. A node without any page
-// channel would fail the readiness check.
-func addFilePageChannel(c *config.Config) {
-	path := filepath.Join(filepath.Dir(c.Documents), pagesFile)
-	c.Pages = []config.Page{{Name: "file", Kind: "command", Argv: []string{"/bin/sh", "-c", `cat >>"$0"`, path}}}
+func newPracticeCmd() *cobra.Command {
+	var p practiceCommand
+	cmd := &cobra.Command{
+		Use: "practice", Short: "open a desk at which a new officer practises five tasks", Args: cobra.NoArgs,
+		Long: "practice opens one desk in your browser, and leads you through five tasks: acknowledge a FLASH, warn from a log,\n" +
+			"correct a wrong address, ask to stop and confirm the end, and hand over. A page with your times follows, to print.\n\n" +
+			"Programs play your colleagues and the other state. Nothing leaves this machine, nobody is paged, and your real\n" +
+			"desk is not touched. Ctrl-C ends the practice, and removes its files.",
+		RunE: func(c *cobra.Command, _ []string) error { return p.run(c.Context(), c.OutOrStdout(), c.ErrOrStderr()) },
+	}
+	f := cmd.Flags()
+	f.StringVar(&p.language, "lang", "", "language of the desk: ar, zh, en, fr, ru or es (default $HOTLINE_LANG, or en)")
+	f.BoolVar(&p.byAddress, "by-address", false,
+		"print an address and a password for the desk, for Safari and browsers installed as a snap")
+	f.BoolVar(&p.noBrowser, "no-browser", false, "only print where the desk is")
+	return cmd
 }
 
-// serveDesks runs the desks until ctx ends. The end of a node is only reported: seeing its group
-// carry on is part of the demonstration.
-func (u *upCommand) serveDesks(ctx context.Context, w *network.Network, out io.Writer) error {
+func (p *practiceCommand) run(ctx context.Context, out, errOut io.Writer) error {
+	tag := cmp.Or(p.language, os.Getenv("HOTLINE_LANG"), string(codebook.English))
+	language, ok := codebook.ParseLanguage(tag)
+	if !ok {
+		return fmt.Errorf("the desk has no language %q: give --lang ar, zh, en, fr, ru or es", tag)
+	}
+	// An officer is as likely to close the terminal as to press Ctrl-C.
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGHUP)
+	defer stop()
+
+	dir, err := os.MkdirTemp("", "hotline-practice-")
+	if err != nil {
+		return runFailure{err}
+	}
+	options := practice.NetworkOptions()
+	options.Dir = dir
+	options.Tune = addFilePageChannel
+	w, err := network.New(options)
+	if err == nil {
+		err = w.RunWhileNodesUp(ctx, func(ctx context.Context) error { return p.serve(ctx, w, language, out, errOut) })
+		if ctx.Err() != nil {
+			err = nil // Ctrl-C is the ordinary end, at any moment.
+		}
+		err = errors.Join(err, w.Close())
+	}
+	return asRunFailure(errors.Join(err, os.RemoveAll(dir)))
+}
+
+// serve starts the network, and runs the desk and the programs around it until ctx ends.
+func (p *practiceCommand) serve(ctx context.Context, w *network.Network, l codebook.Language, out, errOut io.Writer) error {
+	if err := errors.Join(markForPractice(w), w.StartAndAwaitReady(ctx)); err != nil {
+		return err
+	}
+	course, err := practice.Open(ctx, w)
+	if err != nil {
+		return err
+	}
+	defer course.Close()
+
+	warn := func(err error) { fmt.Fprint(errOut, hotline.ErrorLine("testnet", err.Error())) }
+	c, err := openDesk(ctx, course.Officer(),
+		console.Options{Language: l, Warn: warn, ByAddress: p.byAddress, Coach: course.Coach()})
+	if err != nil {
+		return err
+	}
+	defer c.Sessions[0].Close()
+	fmt.Fprintf(out, "Your desk for practice is at\n\n  %s\n\n", consoleAddress(c))
+	place := c.Entry()
+	if p.byAddress {
+		place, _, _ = c.Login()
+	} else {
+		fmt.Fprintln(out, "If your browser does not open it, start again with --by-address.")
+	}
+	fmt.Fprintln(out, "Leave this terminal open. Ctrl-C ends the practice, and removes its files.")
+	if !p.noBrowser {
+		desktop.OpenBrowser(place)
+	}
+
 	ctx, cancel := context.WithCancel(ctx)
-	group, ctx := errgroup.WithContext(ctx)
-	defer group.Wait() // The group's error is returned by the explicit Wait below.
+	var robots sync.WaitGroup
+	defer robots.Wait()
 	defer cancel()
-	var list strings.Builder
-	for _, d := range desks {
-		o := w.Parties[d.party].Officer(d.post)
-		warn := func(err error) { fmt.Fprint(out, hotline.ErrorLine(o.Name, err.Error())) }
-		s, err := officer.Open(ctx, officer.Options{Home: o.Home, Warn: warn})
-		if err != nil {
-			return fmt.Errorf("desk of %s: %w", o.Name, err)
-		}
-		s.Settings.Reporter = fmt.Sprintf("CERT %s <abuse@cert.example>", s.Party())
-		c, err := console.Open(console.Options{Home: o.Home, Sessions: []*officer.Session{s},
-			Language: codebook.English, Lock: 24 * time.Hour, Now: time.Now, Warn: warn, ByAddress: u.byAddress})
-		if err != nil {
-			s.Close()
-			return fmt.Errorf("desk of %s: %w", o.Name, err)
-		}
-		group.Go(func() error {
-			defer s.Close()
-			return c.Run(ctx)
-		})
-		fmt.Fprintf(&list, "\n  %s\n  %s\n", d.use, consoleAddress(c))
-	}
-	u.printCommandsToTry(out, w)
-	terms := w.Documents.Convention().Terms
-	book := codebook.Open(codebook.English)
-	if !u.byAddress {
-		list.WriteString("\nIf your browser does not open these, start again with --by-address.")
-	}
-	fmt.Fprintf(out, "\nOpen the desks in your browser. A FLASH must be acknowledged within %s.\n%s\n"+
-		"To try a flood, give \"Report an attack\" at XB's operator the log %s. Its target is 203.0.113.80.\n"+
-		"Click \"Turn sound on\" once in each window, or it cannot ring.\n"+
-		"What would go to telephones and pagers goes to %s.\n"+
-		"The network stays up until Ctrl-C.\n",
-		book.Length(time.Duration(terms.Acknowledge.At(hotline.Flash))*time.Millisecond), &list,
-		filepath.Join(w.Dir, "flood.log"), filepath.Join(w.Dir, pagesFile))
-	for {
-		select {
-		case <-ctx.Done():
-			return group.Wait()
-		case err := <-w.Failed():
-			first, _, _ := strings.Cut(err.Error(), "; its log")
-			fmt.Fprintf(out, "%s. Its group works while most of its nodes run.\n", first)
-		}
-	}
-}
-
-// consoleAddress returns what a user needs to open a browser desk: a file URL, or an address with a
-// login.
-func consoleAddress(c *console.Console) string {
-	if c.ByAddress {
-		address, user, password := c.Login()
-		return fmt.Sprintf("%s  user %s, password %s", address, user, password)
-	}
-	return (&url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(c.Entry()), "/")}).String()
-}
-
-// printCommandsToTry prints commands to try in other terminals.
-func (u *upCommand) printCommandsToTry(out io.Writer, w *network.Network) {
-	a, b := w.Parties[0], w.Parties[1]
-	var text strings.Builder
-	fmt.Fprintf(&text, "\nTo try in another terminal:\n\n")
-	fmt.Fprintf(&text, "  hotline --home %s watch\n", b.Officer("L1").Home)
-	fmt.Fprintf(&text, "  hotline --home %s search 198.51.100.77\n", a.Officer("O1").Home)
-	if u.verbose {
-		later := filepath.Join(w.Dir, "exports", "later")
-		fmt.Fprintf(&text, "  hotline --home %s status\n", a.Officer("O1").Home)
-		fmt.Fprintf(&text, "  hotline --home %s triage\n", a.Officer("O1").Home)
-		fmt.Fprintf(&text, "  hotline --home %s export %s\n", a.Officer("U1").Home, later)
-	}
-	fmt.Fprintf(&text, "  hotline-audit report --html audit.html %s\n", filepath.Join(w.Dir, "exports", "X?"))
-	if len(b.Nodes) > 1 {
-		fmt.Fprintf(&text, "  kill -9 %d   # ends node %s; the others carry on\n", b.Nodes[1].PID(), b.Nodes[1].Name)
-	}
-	fmt.Fprint(out, strings.ReplaceAll(text.String(), "\n  hotline", "\n  "+shellPrefixForPrograms()+"hotline"))
+	robots.Go(func() { course.Play(ctx, warn) })
+	return c.Run(ctx)
 }

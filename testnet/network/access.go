@@ -40,6 +40,13 @@ func WithTCP(opt Options) Options {
 	return opt
 }
 
+// WithWatchOfficer returns opt with an operator of the first party who may also acknowledge, and so
+// can keep a watch alone.
+func WithWatchOfficer(opt Options) Options {
+	opt.watchOfficer = true
+	return opt
+}
+
 // FolderOf returns the party's folder.
 func FolderOf(p *Party) string { return p.dir }
 

@@ -90,6 +90,8 @@ type Options struct {
 	tcp bool
 	// smallPeers gives each party but the first only one node.
 	smallPeers bool
+	// watchOfficer makes the first party's operator a liaison too.
+	watchOfficer bool
 }
 
 // Guest is a member of the convention without a Party. It does not name light.Party, because every
@@ -217,6 +219,9 @@ func (w *Network) makeParties(opt Options) error {
 			return fmt.Errorf("make party %s: %w", p.Code, err)
 		}
 		w.Parties = append(w.Parties, p)
+	}
+	if opt.watchOfficer {
+		w.Parties[0].Officer("O1").furtherRoles = []hotline.Role{hotline.Liaison}
 	}
 	if opt.Offline {
 		w.Offline = &Party{Code: PartyCode(opt.Parties), territory: []string{}}
@@ -402,7 +407,7 @@ func DirectoryDraft(p *Party, number uint64) (draft *ceremony.Page) {
 	for _, o := range p.Officers {
 		draft.Officers = append(draft.Officers,
 			ceremony.PageOfficer{Key: filepath.Join(o.Home, o.Name+ceremony.PublicExt),
-				Roles: []string{string(o.Role)}})
+				Roles: append([]string{string(o.Role)}, hotline.Strings(o.furtherRoles)...)})
 	}
 	return draft
 }

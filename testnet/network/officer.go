@@ -26,9 +26,10 @@ type Officer struct {
 	Party *Party
 	Home  string // the directory to pass to hotline --home
 
-	key       *keys.Private
-	documents *ceremony.Documents
-	nodes     []desk.Node
+	furtherRoles []hotline.Role
+	key          *keys.Private
+	documents    *ceremony.Documents
+	nodes        []desk.Node
 
 	mu     sync.Mutex // guards client
 	client *desk.Client

@@ -148,8 +148,12 @@ func (p *Partner) runNode(ctx context.Context, partyDir, partyCode string) (err 
 		return err
 	}
 	defer s.Close()
+	tell := func(st *hotline.Statement) {
+		p.Tell("%s has received %s %s (%s) and acknowledges it.", s.Party(), st.Header.Kind, st.ID.Short(),
+			st.Header.Status)
+	}
 	for timing.Sleep(ctx, partnerPause) {
-		if err := p.acknowledgeAll(ctx, s); err != nil && ctx.Err() == nil {
+		if err := AcknowledgeAll(ctx, s, tell); err != nil && ctx.Err() == nil {
 			// The error is only reported, because the next poll tries again.
 			p.Tell("%s: %v", partyCode, err)
 		}
@@ -160,8 +164,8 @@ func (p *Partner) runNode(ctx context.Context, partyDir, partyCode string) (err 
 	return nil
 }
 
-// acknowledgeAll acknowledges every statement that awaits an acknowledgement.
-func (p *Partner) acknowledgeAll(ctx context.Context, s *officer.Session) error {
+// AcknowledgeAll acknowledges every statement that awaits an acknowledgement, and tells of each.
+func AcknowledgeAll(ctx context.Context, s *officer.Session, tell func(*hotline.Statement)) error {
 	open, err := s.Reader().Waiting(ctx)
 	if err != nil {
 		return err
@@ -178,8 +182,7 @@ func (p *Partner) acknowledgeAll(ctx context.Context, s *officer.Session) error 
 		if _, err := s.Signer().Deliver(ctx, m); err != nil {
 			return err
 		}
-		p.Tell("%s has received %s %s (%s) and acknowledges it.", s.Party(), st.Header.Kind, st.ID.Short(),
-			st.Header.Status)
+		tell(st)
 	}
 	return nil
 }

@@ -36,6 +36,25 @@ func PrepareOfficerTraining(ctx context.Context, w *network.Network, demoStart t
 	})
 }
 
+// IntroduceParties is the least that a network needs before a person works at one of its desks: the
+// parties know each other's networks, and every desk has connected. It needs Options.Sensor.
+func IntroduceParties(ctx context.Context, w *network.Network) error {
+	s := &scenario{Story: Story{Tell: func(Step) {}}, w: w, xa: w.Parties[0], xb: w.Parties[1], report: new(Report)}
+	if err := s.exchangeNetworkLists(ctx); err != nil {
+		return err
+	}
+	return s.connectAllOfficers(ctx)
+}
+
+// PracticeTerms returns the terms of the profile "crisis". They lack watch tests, which would ring
+// the desks unasked, and the renewal of contact data, which test parties do not have.
+func PracticeTerms() hotline.Terms {
+	terms, _ := hotline.Profile("crisis")
+	terms.WatchTest = 0
+	terms.Contacts = 0
+	return terms
+}
+
 // connectAllOfficers has each officer's desk connect once, as a party does before it goes on duty.
 // Until then, desks and "hotline ready" warn that these officers may be unable to act.
 func (s *scenario) connectAllOfficers(ctx context.Context) error {
@@ -54,10 +73,8 @@ func (s *scenario) connectAllOfficers(ctx context.Context) error {
 func (s *scenario) amendToCrisisDeadlines(ctx context.Context) error {
 	before := s.w.Documents.Convention()
 	c := before.Convention
-	c.Terms, _ = hotline.Profile("crisis")
-	// Turn off watch tests, which would ring the desks unasked, and the renewal of contact data,
-	// which these parties lack.
-	c.Terms.WatchTest, c.Terms.Contacts, c.ValidFrom = 0, 0, network.Now()
+	c.Terms = PracticeTerms()
+	c.ValidFrom = network.Now()
 	signed, err := s.w.SignConvention(c, before)
 	if err != nil {
 		return err
@@ -175,7 +192,7 @@ func (s *scenario) openBusiness(ctx context.Context) error {
 			"share": {"2/3"}, "closes": after(12 * time.Hour), "text": {"Did the attack on XB come from a hijacked server?"}}},
 	} {
 		maps.Copy(b.answers, form.Answers{"to": to, "precedence": {"ROUTINE"}, "language": {"en"}})
-		sent, err := submitForm(ctx, s.xa.Officer(b.author), b.kind, "", b.answers)
+		sent, err := SubmitForm(ctx, s.xa.Officer(b.author), b.kind, "", b.answers)
 		for _, p := range others {
 			if err == nil {
 				_, err = receiveAndAcknowledge(ctx, p, sent.Statement)
@@ -232,12 +249,12 @@ func (s *scenario) sendUnansweredFlash(ctx context.Context) error {
 		return err
 	}
 	operator := s.xa.Officer("O1")
-	sent, err := submitForm(ctx, operator, hotline.KindDetection, key, form.Answers{"precedence": {"FLASH"}})
+	sent, err := SubmitForm(ctx, operator, hotline.KindDetection, key, form.Answers{"precedence": {"FLASH"}})
 	if err != nil {
 		return fmt.Errorf("adopt the hit: %w", err)
 	}
 	in := sent.Statement.ID.String()
-	_, err = submitForm(ctx, operator, hotline.KindAssessment, in, form.Answers{
+	_, err = SubmitForm(ctx, operator, hotline.KindAssessment, in, form.Answers{
 		"verdict": {"notifiable"}, "notify": {string(s.xb.Code)}, "answer": {"yes", "yes", "no", "yes"},
 		"nature": {"attack"}, "category": {"cybercrime"}, "relation": {"origin"}, "state": {"ongoing"},
 		"sector": {"health"}, "title": {"Attack on a hospital portal"}, "incident": {"exploit"}, "severity": {"high"},
@@ -245,7 +262,7 @@ func (s *scenario) sendUnansweredFlash(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("assess the hit: %w", err)
 	}
-	sent, err = submitForm(ctx, operator, hotline.KindAlert, in, form.Answers{"language": {"en"},
+	sent, err = SubmitForm(ctx, operator, hotline.KindAlert, in, form.Answers{"language": {"en"},
 		"text":     {"A hijacked server in our territory attacks your hospital portal."},
 		"releaser": {s.xa.Officer("R1").Name}})
 	if err != nil {

@@ -51,8 +51,8 @@ func appendToFeed(w *network.Network, lines string) error {
 	return errors.Join(err, f.Close())
 }
 
-// submitForm fills a form about a hit or a statement, signs it and sends it.
-func submitForm(ctx context.Context, o *network.Officer, kind hotline.Kind, subjectID string,
+// SubmitForm fills a form about a hit or a statement, signs it and sends it.
+func SubmitForm(ctx context.Context, o *network.Officer, kind hotline.Kind, subjectID string,
 	a form.Answers) (*words.Sent, error) {
 	s, err := network.OpenSession(ctx, o)
 	if err != nil {
@@ -168,7 +168,7 @@ func (s *scenario) sendAndAcknowledge(ctx context.Context, from, to *network.Par
 	if len(kind.Rules().Authors) == 2 {
 		answers["releaser"] = []string{from.Officer("R1").Name}
 	}
-	sent, err := submitForm(ctx, from.Officer("O1"), kind, subjectID, answers)
+	sent, err := SubmitForm(ctx, from.Officer("O1"), kind, subjectID, answers)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", stepAction, err)
 	}

@@ -30,6 +30,7 @@ type Report struct {
 	Ours, Theirs []Task
 	Notes        bool // the page shows our internal notes
 	KeepsNotes   bool // the officer may read notes
+	IsPractice   bool `json:"-"` // made at a desk for practice
 
 	// Unproven holds the statements whose signatures do not verify.
 	Unproven []hotline.ID

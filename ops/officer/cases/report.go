@@ -394,6 +394,7 @@ func (s *Reader) addReportCase(ctx context.Context, r *board.Report, index *Inde
 // finishReport adds to a report what follows from its list, and then its label.
 func (s *Reader) finishReport(ctx context.Context, r *board.Report, status *desk.StatusView) error {
 	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
+	r.IsPractice = s.Settings.IsPractice
 	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
 		return fault.Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)

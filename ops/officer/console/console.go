@@ -33,6 +33,9 @@ type Options struct {
 	// ByAddress serves the console at 127.0.0.1 behind a password, for browsers that open neither
 	// names below localhost nor the entry file. See [Console.Login].
 	ByAddress bool
+	// Coach, if set, guides the officer of a desk for practice. It gets the requests below
+	// /practice/, where every page loads coach.js and coach.css. The script owns the element #coach.
+	Coach http.Handler
 }
 
 // Console serves the desk of one officer.

@@ -35,7 +35,8 @@ func Open(o Options) (*Console, error) {
 	}
 	c := &Console{Options: o, signing: write.NewSigning(o.Now)}
 	c.site = &web.Site{Now: o.Now, Warn: c.warn, Books: o.openBooks(), Lock: auth.NewIdleLock(o.Lock, o.Now),
-		Unsent: session.NewUnsentForms(o.Home), Closed: web.NewClosedConventions(o.Closed)}
+		Unsent: session.NewUnsentForms(o.Home), Closed: web.NewClosedConventions(o.Closed),
+		HasCoach: o.Coach != nil}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
@@ -110,6 +111,9 @@ func (c *Console) handler() http.Handler {
 	mux.HandleFunc("GET /events", c.streamEvents)
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
 	mux.HandleFunc("GET /help/{file...}", docs.ServeHandbook)
+	if c.Coach != nil {
+		mux.Handle("/practice/", c.Coach)
+	}
 	mux.HandleFunc("GET /typed", c.typed.HandleList)
 	mux.Handle("POST /typed", http.MaxBytesHandler(http.HandlerFunc(c.typed.HandleStore), auth.MaxForm))
 	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {

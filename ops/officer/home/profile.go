@@ -3,6 +3,7 @@
 //
 //	folders.go      finds the homes of an officer whose party is in several conventions
 //	settings.go     reads the [Settings] of one
+//	practice.go     tells a desk for practice from a real one
 //	profile.go      the officer's identity and rights; members.go has those of a type of member
 //	signers.go      finds the owners of keys in the signed directories, and verifies statements
 //	sealing_key.go  seals the work that the home holds

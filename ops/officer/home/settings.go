@@ -76,6 +76,8 @@ type Settings struct {
 
 	Home string     `toml:"-"` // directory that holds the settings file
 	Pin  hotline.ID `toml:"-"` // the parsed convention id
+	// IsPractice is set at a desk of a test network; see [PracticeFile].
+	IsPractice bool `toml:"-"`
 
 	sitting time.Duration // the parsed duration of Sitting
 	spared  *spared.File  // at the path Spared, or nil
@@ -111,6 +113,7 @@ func LoadSettings(home string) (*Settings, error) {
 		return nil, fault.Refuse(fault.CodeFile, CorrectSettings, "%s: %v", path, err)
 	}
 	s.Home = home
+	s.IsPractice = isPractice(home, s.Pin)
 	s.Proxy.ResolvePaths(home)
 	s.Documents = strict.Path(home, s.Documents)
 	s.Archive = strict.Path(home, s.Archive)

@@ -26,7 +26,7 @@ func WriteUpTo(w io.Writer, r *board.Report, ceiling hotline.TLP, b *codebook.Bo
 	// The page gets a report without any statement, so that no other section can show one. It lacks
 	// the counts of what was not read too, because they may include stricter cases.
 	p := newHead(&board.Report{Party: r.Party, Officer: r.Officer, Summary: r.Summary, Made: r.Made, Since: r.Since,
-		TLP: ceiling}, b)
+		TLP: ceiling, IsPractice: r.IsPractice}, b)
 	p.Links = links
 	p.Warnings = []string{p.Text("report.part", "label", p.Isolate(ceiling.String()))}
 	r.Status.Party = cmp.Or(r.Status.Party, r.Party)

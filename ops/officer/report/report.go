@@ -71,6 +71,7 @@ type page struct {
 
 	Label, Handling, Kind, Title, Made string
 	Exercise                           string // set if the one case is not ACTUAL
+	IsPractice                         bool
 	Summary, SummaryBy                 string
 	About                              string   // the urgency, parties, stage and owner of the one case
 	Tickets                            []line   // of the one case
@@ -136,7 +137,8 @@ func withOpenCasesFirst(r *board.Report) *board.Report {
 // newHead returns a page with only its label, its author, the summary and the title of a period.
 func newHead(r *board.Report, b *codebook.Book) *page {
 	p := &page{Formatter: &words.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
-		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
+		report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP),
+		IsPractice: r.IsPractice}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	p.Summary = prose.OneLine(strings.Join(strings.Fields(r.Summary), " "))
 	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/firstday"
+	"example.org/hotline/cmd/internal/desktop"
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
@@ -83,7 +84,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		if !noBrowser {
-			openBrowser(place)
+			desktop.OpenBrowser(place)
 		}
 		tty.OutliveReader()
 		defer tty.KeepRunning()()

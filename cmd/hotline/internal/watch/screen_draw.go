@@ -33,6 +33,9 @@ func (s *Screen) headLines(p *terminal.Sheet, width int) []string {
 	if s.Convention != "" {
 		title = b.Isolate(s.Convention) + "  " + title
 	}
+	if s.Settings.IsPractice {
+		title = b.Text("console.practice") + "  " + title
+	}
 	head := []string{p.Short(title, 0)}
 	for _, line := range s.Unwatched {
 		head = append(head, terminal.Wrap(line, width)...)

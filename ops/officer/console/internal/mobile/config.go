@@ -31,6 +31,7 @@ type config struct {
 	label            hotline.TLP
 	release          bool
 	title            string // of the site's icon
+	isPractice       bool
 }
 
 // readConfig returns nil and no error if the settings have no mobile desk.
@@ -55,6 +56,7 @@ func parseConfig(s *home.Settings) (*config, error) {
 	if err := c.setAddress(strict.Bare(m.Address)); err != nil {
 		return nil, err
 	}
+	c.isPractice = s.IsPractice
 	c.title = "Hotline"
 	if s.Name != "" {
 		// An officer who names a convention may have several. Strangers can read the title, so it

@@ -70,10 +70,11 @@ func (s *Site) serveShell(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	// It fails only if the telephone has gone.
 	_ = templatesIn[b.Language()]().ExecuteTemplate(w, "shell", struct {
-		Language  codebook.Language
-		Languages []codebook.Language
-		Title     string
-	}{b.Language(), codebook.Languages, s.config.title})
+		Language   codebook.Language
+		Languages  []codebook.Language
+		Title      string
+		IsPractice bool
+	}{b.Language(), codebook.Languages, s.config.title, s.config.isPractice})
 }
 
 // serveFile serves one embedded file. It reads nothing of the request, which is a stranger's.

@@ -48,6 +48,8 @@ type layout struct {
 	Now       hotline.Time // the current time by the group's clock
 	Drift     string       // how far this machine's clock is wrong; "" if it is right
 	ActNow    string       // shown while the log's time is ahead
+
+	IsPractice, HasCoach bool
 }
 
 // languageOption is one entry of the menu in which the officer chooses the display language.
@@ -121,7 +123,7 @@ func (r *Request) MayBeOutdated() bool { return r.unreachableGroups() != nil || 
 func (r *Request) newLayout(v *Response) *layout {
 	f := &layout{Response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
 		Locked: r.Site.Lock.IsLocked(),
-		Now:    r.Site.GroupTime(), Forgotten: r.Forgotten}
+		Now:    r.Site.GroupTime(), Forgotten: r.Forgotten, IsPractice: r.Site.IsPractice(), HasCoach: r.Site.HasCoach}
 	if drift := time.Duration(r.Site.drift()) * time.Millisecond; drift != 0 {
 		f.Drift = words.FormatDuration(drift.Abs())
 	}

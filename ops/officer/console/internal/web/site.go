@@ -2,6 +2,7 @@ package web
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,6 +25,7 @@ type Site struct {
 	Kept     session.TypedTexts                          // what was searched for; see kept.go
 	Mobile   map[string]*mobile.Site                     // by the name of each convention that has one
 	Books    map[codebook.Language]func() *codebook.Book // with our names for the states
+	HasCoach bool                                        // see console.Options.Coach
 
 	templates sync.Map // for each language, a function that returns the parsed templates
 }
@@ -53,6 +55,13 @@ func (s *Site) ClosedNames() (names []string) {
 
 // HasSeveralConventions reports whether the officer has more than one convention, open or not.
 func (s *Site) HasSeveralConventions() bool { return len(s.Sessions)+len(s.Closed) > 1 }
+
+// IsPractice reports whether nothing that this console shows is real. One real convention among
+// several, open or not, makes it a real desk.
+func (s *Site) IsPractice() bool {
+	isReal := func(i *session.Session) bool { return !i.Settings.IsPractice }
+	return s.Closed == nil && !slices.ContainsFunc(s.Sessions.Current(), isReal)
+}
 
 // GroupTime returns the current time by the clock of our groups, which sets the deadlines. This
 // machine's clock may be wrong.

@@ -163,6 +163,7 @@ function show(text, moved) {
   Object.assign(view.dataset, fresh.dataset);
   if (moved || forgets || !leaving()) ({ title } = next);
   patch(byId('stopped'), next.getElementById('stopped'));
+  if (byId('practice')) patch(byId('practice'), next.getElementById('practice'));
   document.documentElement.lang = next.documentElement.lang;
   document.documentElement.dir = next.documentElement.dir;
   ahead = Number(view.dataset.now) - Date.now();

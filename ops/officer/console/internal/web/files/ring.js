@@ -47,7 +47,8 @@ function notify() {
   notice?.close();
   const body = state.stopped ? byId('stopped').firstElementChild.textContent : view.dataset.reason;
   if (!body || globalThis.Notification?.permission !== 'granted' || document.hasFocus()) return;
-  notice = new Notification('Hotline', { body, tag: 'hotline', requireInteraction: state.stopped || view.dataset.ring !== 'chime' });
+  const title = byId('practice')?.dataset.mark ?? 'Hotline';
+  notice = new Notification(title, { body, tag: 'hotline', requireInteraction: state.stopped || view.dataset.ring !== 'chime' });
   notice.onclick = () => { focus(); notice.close(); };
 }
 

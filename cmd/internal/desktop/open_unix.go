@@ -1,6 +1,6 @@
 //go:build !windows
 
-package signing
+package desktop
 
 import (
 	"os"
@@ -8,9 +8,9 @@ import (
 	"runtime"
 )
 
-// openBrowser asks the desktop to show a file or an address. Without a desktop nothing happens: the
+// OpenBrowser asks the desktop to show a file or an address. Without a desktop nothing happens: the
 // officer opens it by hand.
-func openBrowser(place string) {
+func OpenBrowser(place string) {
 	var cmd *exec.Cmd
 	switch {
 	case runtime.GOOS == "darwin":

@@ -1,0 +1,257 @@
+package browser_test
+
+import (
+	"bufio"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/network"
+)
+
+// Promise: a new officer finishes the five tasks of "testnet practice" with nothing but its hints,
+// also after wrong steps, and the page of results has the times of the log. With -screens DIR the
+// test writes a picture of each hint, and the printed pages.
+func TestPractice(t *testing.T) {
+	chromium, programs := start(t), t.TempDir()
+	if err := network.BuildPrograms(t.Context(), programs, "testnet"); err != nil {
+		t.Fatal(err)
+	}
+
+	t.Run("InOrder", func(t *testing.T) {
+		p := startPractice(t, chromium, programs, codebook.English)
+		p.click("#begin")
+		for _, task := range []string{"acknowledge", "warn", "correct", "stop", "hand-over"} {
+			p.finish(task)
+		}
+		log := p.readLog()
+		p.checkResults([]string{"acknowledge", "warn", "correct", "stop", "hand-over"}, []time.Time{log.flash,
+			log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindAlert][0], log.ours[hotline.KindSupplement][0],
+			log.ours[hotline.KindInformation][0], log.ours[hotline.KindHandover][0]})
+		p.interrupt()
+	})
+
+	t.Run("Astray", func(t *testing.T) {
+		p := startPractice(t, chromium, programs, codebook.Arabic)
+		p.click("#begin")
+		p.finish("acknowledge")
+
+		// The last task comes second, at a desk that was locked by mistake.
+		p.click(`form[action="/lock"] button`)
+		p.gone(`form[action="/lock"]`)
+		p.open("/shift")
+		p.click(`form[action^="/shift/"] button`)
+		p.see("main [type=password]")
+		p.followUntil(`#view:not([data-path^="/sheet/"], :has(#locked))`)
+		p.open("/shift")
+		p.see(`#posts-hotline:has-text("XA-L1")`)
+
+		p.followUntil(".view-warn")
+		p.must(p.Eval(`location.reload()`, nil))
+		p.finish("warn")
+
+		// The first correction takes back the wrong one of the addresses.
+		p.followUntil("#report")
+		p.click(`#report label:has([value="198.51.100.23"])`)
+		p.write("#report #text", "A mistake.")
+		p.click("#report #review")
+		p.click("#signing #act")
+		p.see(`#seen .listed:has-text("198.51.100.23") .badge`)
+		p.finish("correct")
+		p.finish("stop")
+
+		log := p.readLog()
+		corrections := log.ours[hotline.KindSupplement]
+		p.checkResults([]string{"acknowledge", "hand-over", "warn", "correct", "stop"}, []time.Time{log.flash,
+			log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindHandover][0], log.ours[hotline.KindAlert][0],
+			corrections[len(corrections)-1], log.ours[hotline.KindInformation][0]})
+		p.interrupt()
+	})
+}
+
+// trainee is the browser of an officer who practises.
+type trainee struct {
+	*page
+	book    *codebook.Book
+	program *exec.Cmd
+	dir     string // for the program's temporary files
+	home    string
+	steps   int
+}
+
+func startPractice(t *testing.T, chromium *browser.Browser, programs string, l codebook.Language) *trainee {
+	p := &trainee{book: codebook.Open(l), dir: t.TempDir()}
+	p.program = exec.CommandContext(t.Context(), filepath.Join(programs, "testnet"), "practice", "--no-browser", "--lang", string(l))
+	p.program.Env = append(os.Environ(), "TMPDIR="+p.dir)
+	p.program.Stderr = new(strings.Builder)
+	out, err := p.program.StdoutPipe()
+	if err == nil {
+		err = p.program.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = p.program.Wait() // interrupt has judged its end, unless the test failed before
+		if complaints := fmt.Sprint(p.program.Stderr); complaints != "" {
+			t.Errorf("testnet practice complains:\n%s", complaints)
+		}
+	})
+
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if entry, err := url.Parse(strings.TrimSpace(lines.Text())); err == nil && entry.Scheme == "file" {
+			p.home = filepath.Dir(entry.Path)
+			p.page = (&bed{Browser: chromium}).enter(t, t.Name(), entry.Path, browser.Look{})
+			p.see("#begin")
+			p.keep("welcome")
+			return p
+		}
+	}
+	t.Fatal("testnet practice names no desk")
+	return nil
+}
+
+// keep takes a picture of the window, if pictures are wanted.
+func (p *trainee) keep(name string) {
+	p.picture(fmt.Sprintf("practice-%s-%02d-%s", p.book.Language(), p.steps, name))
+}
+
+const settledHint = `body:has(#view:not([aria-busy])) #coach:not([aria-busy]) [data-control]:not([hidden])`
+
+// followHint does what the hint says. It finds the control by the words in the hint, and not by the
+// coach's selector. It returns the hint's key, or "" if the page is changing.
+const followHint = `(() => {
+	const hint = document.querySelector('` + settledHint + `');
+	if (!hint) return '';
+	const words = hint.querySelector('.control').textContent;
+	const named = [...document.querySelectorAll('#view :is(a, button, label)')]
+		.filter((e) => e.checkVisibility() && e.innerText.replace(/\s+/g, ' ').trim().startsWith(words));
+	const framed = named.find((e) => (e.control ?? e).closest('[data-next]'));
+	if (!words || !framed) throw new Error('the page has no framed control with the words ' + words);
+	const control = framed.control ?? framed;
+	if (control.matches('textarea, [type=password]')) {
+		const given = hint.querySelector('pre, bdi')?.textContent;
+		control.value = given ?? 'Written in practice.';
+		control.dispatchEvent(new Event('input', { bubbles: true }));
+	} else control.click();
+	return hint.dataset.key;
+})()`
+
+// followUntil follows the hints until the page has an element.
+func (p *trainee) followUntil(goal string) {
+	p.t.Helper()
+	const maxSteps = 40
+	for range maxSteps {
+		p.see(goal + ", " + settledHint)
+		if eval[bool](p.page, fmt.Sprintf(`Boolean(document.querySelector(%q))`, goal)) {
+			return
+		}
+		p.steps++
+		p.keep("hint")
+		// The desk answers a pasted log or a form's last answer after a pause.
+		switch key := eval[string](p.page, followHint); key {
+		case "paste", "missing":
+			p.gone(`#coach [data-key="` + key + `"]:not([hidden])`)
+		}
+	}
+	p.must(fmt.Errorf("%d hints do not lead to %s", maxSteps, goal))
+}
+
+// finish follows the hints of a task until the coach shows another.
+func (p *trainee) finish(task string) {
+	p.t.Helper()
+	p.see(`#coach [data-task="` + task + `"]`)
+	p.see(`#practice:has-text("` + p.book.Text("console.practice") + `")`)
+	p.followUntil(`#coach [data-task]:not([data-task="` + task + `"])`)
+}
+
+// practiceLog holds when XB's FLASH and our statements of each kind were logged, the oldest first.
+type practiceLog struct {
+	flash time.Time
+	ours  map[hotline.Kind][]time.Time
+}
+
+func (p *trainee) readLog() practiceLog {
+	p.t.Helper()
+	s, err := officer.Open(p.t.Context(), officer.Options{Home: p.home})
+	p.must(err)
+	defer s.Close()
+	log := practiceLog{ours: map[hotline.Kind][]time.Time{}}
+	p.must(s.Connection().ForEachStatement(p.t.Context(), func(it *desk.InboxItem) (bool, error) {
+		at := it.Time.Std().UTC().Truncate(time.Second)
+		if it.From == "XB" && it.Kind == hotline.KindAlert {
+			log.flash = at
+		} else if it.From == "XA" && it.Case != nil || it.Kind == hotline.KindHandover {
+			log.ours[it.Kind] = slices.Insert(log.ours[it.Kind], 0, at)
+		}
+		return true, nil
+	}))
+	return log
+}
+
+// checkResults compares the page of results with the tasks in the order in which they were done.
+// times has the arrival of the FLASH, and then the end of each.
+func (p *trainee) checkResults(order []string, times []time.Time) {
+	p.t.Helper()
+	p.see("#results")
+	p.keep("finished")
+	p.accessible("the coach")
+	p.print("desk")
+	p.click("#results")
+	p.see("#total")
+	cells := func(row string) []string {
+		return eval[[]string](p.page, `[...document.querySelectorAll('#`+row+` td')].map((e) => e.textContent)`)
+	}
+	for n, task := range order {
+		began, done := times[n], times[n+1]
+		want := []string{began.Format(time.TimeOnly), done.Format(time.TimeOnly), p.book.Length(done.Sub(began))}
+		if got := cells(task); !slices.Equal(got, want) {
+			p.t.Errorf("the results of %s are %q, want %q", task, got, want)
+		}
+	}
+	if got, want := cells("total")[0], p.book.Length(times[len(order)].Sub(times[0])); got != want {
+		p.t.Errorf("all tasks took %q, want %q", got, want)
+	}
+	p.gone("#late")
+	p.keep("results")
+	p.print("results")
+	p.sound()
+}
+
+func (p *trainee) print(name string) {
+	if *screens != "" {
+		p.must(p.Print(filepath.Join(*screens, fmt.Sprintf("practice-%s-%s.pdf", p.book.Language(), name))))
+	}
+}
+
+// interrupt presses Ctrl-C, after which no process of the practice may run, and no file be left.
+func (p *trainee) interrupt() {
+	p.t.Helper()
+	if err := p.program.Process.Signal(syscall.SIGINT); err != nil {
+		p.t.Fatal(err)
+	}
+	if err := p.program.Wait(); err != nil {
+		p.t.Errorf("after Ctrl-C: %v", err)
+	}
+	if left, err := os.ReadDir(p.dir); err != nil || len(left) > 0 {
+		p.t.Errorf("files are left: %v, %v", left, err)
+	}
+	processes, _ := filepath.Glob("/proc/[0-9]*/cmdline") // the pattern is valid
+	for _, path := range processes {
+		if command, _ := os.ReadFile(path); strings.Contains(string(command), p.dir) { // it may have ended
+			p.t.Errorf("a process is left: %q", command)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+// This script shows the task above each page of the desk, and the hint that fits the page. The
+// server lists the hints of the task; see the type hint in hints.go.
+const band = document.getElementById('practice');
+const coach = document.getElementById('coach');
+const view = document.getElementById('view');
+const retryPause = 2000; // ms
+
+/**
+ * Returns the control that a hint points at, if the page has it and the hint applies.
+ * @param {HTMLElement} hint
+ * @returns {HTMLElement | undefined}
+ */
+function controlOf({ dataset: { control, wants } }) {
+  const isSatisfied = (e) => wants && e.value?.trim() && e.value.includes(wants.trim());
+  return [...document.querySelectorAll(control)].find((e) => e.checkVisibility() && !isSatisfied(e));
+}
+
+/**
+ * Returns what the officer reads on a control: its label, or else its own words.
+ * @param {HTMLElement} control
+ */
+function wordsOf(control) {
+  return (control.labels?.[0] ?? control).innerText.replace(/\s+/g, ' ').trim();
+}
+
+// point shows the first hint that applies, and draws a frame around its control.
+function point() {
+  let framed;
+  for (const hint of coach.querySelectorAll('[data-control]')) {
+    const control = framed ? undefined : controlOf(hint);
+    hint.toggleAttribute('hidden', !control);
+    if (!control) continue;
+    const slot = hint.querySelector('.control'), words = wordsOf(control);
+    if (slot.textContent !== words) slot.textContent = words;
+    framed = control.closest('a, label') ?? control;
+  }
+  for (const e of view.querySelectorAll('[data-next]')) e.toggleAttribute('data-next', e === framed);
+  framed?.toggleAttribute('data-next', true);
+}
+
+// renew fetches the task. A slow answer does not replace a later one.
+let requests = 0, shown = '', retry;
+async function renew() {
+  const number = ++requests;
+  clearTimeout(retry);
+  const text = await fetch('/practice/panel?language=' + document.documentElement.lang)
+    .then((answer) => (answer.ok ? answer.text() : ''), () => '');
+  if (number !== requests) return;
+  if (text && text !== shown) {
+    coach.replaceChildren(...new DOMParser().parseFromString(text, 'text/html').body.childNodes);
+    shown = text;
+  }
+  point();
+  coach.ariaBusy = text ? null : 'true';
+  if (!text || document.getElementById('coach-waits')) retry = setTimeout(renew, retryPause);
+}
+
+document.addEventListener('view', ({ detail }) => {
+  if (detail.moved) coach.ariaBusy = 'true';
+  renew();
+});
+view.addEventListener('input', point);
+new MutationObserver(point).observe(view, { subtree: true, childList: true, attributes: true });
+
+coach.addEventListener('click', ({ target }) => {
+  if (target.matches('.show-me')) view.querySelector('[data-next]')?.scrollIntoView({ block: 'center' });
+});
+new ResizeObserver(() => document.documentElement.style.setProperty('--band', band.offsetHeight + 'px')).observe(band);
+coach.ariaLive = 'polite';
+renew();
