@@ -30,55 +30,49 @@ func TestPractice(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	t.Run("InOrder", func(t *testing.T) {
-		p := startPractice(t, chromium, programs, codebook.English)
-		p.click("#begin")
-		for _, task := range []string{"acknowledge", "warn", "correct", "stop", "hand-over"} {
-			p.finish(task)
-		}
-		log := p.readLog()
-		p.checkResults([]string{"acknowledge", "warn", "correct", "stop", "hand-over"}, []time.Time{log.flash,
-			log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindAlert][0], log.ours[hotline.KindSupplement][0],
-			log.ours[hotline.KindInformation][0], log.ours[hotline.KindHandover][0]})
-		p.interrupt()
-	})
+	languages := []codebook.Language{codebook.English}
+	if *screens != "" {
+		languages = append(languages, codebook.Arabic)
+	}
+	for _, l := range languages {
+		t.Run(string(l), func(t *testing.T) { startPractice(t, chromium, programs, l).goAstrayAndFinish() })
+	}
+}
 
-	t.Run("Astray", func(t *testing.T) {
-		p := startPractice(t, chromium, programs, codebook.Arabic)
-		p.click("#begin")
-		p.finish("acknowledge")
+func (p *trainee) goAstrayAndFinish() {
+	p.click("#begin")
+	p.finish("acknowledge")
 
-		// The last task comes second, at a desk that was locked by mistake.
-		p.click(`form[action="/lock"] button`)
-		p.gone(`form[action="/lock"]`)
-		p.open("/shift")
-		p.click(`form[action^="/shift/"] button`)
-		p.see("main [type=password]")
-		p.followUntil(`#view:not([data-path^="/sheet/"], :has(#locked))`)
-		p.open("/shift")
-		p.see(`#posts-hotline:has-text("XA-L1")`)
+	// The officer says out of turn that the attack of the FLASH has ended, at a desk that was locked
+	// by mistake. Nobody had asked to stop it, so that finishes no task.
+	p.click(`form[action="/lock"] button`)
+	p.gone(`form[action="/lock"]`)
+	p.click("[name=traffic][value=ended]")
+	p.await("main [type=password]")
+	p.followUntil(`#view:not([data-path^="/sheet/"], :has(#locked))`)
 
-		p.followUntil(".view-warn")
-		p.must(p.Eval(`location.reload()`, nil))
-		p.finish("warn")
+	p.followUntil(".view-warn")
+	p.must(p.Goto(eval[string](p.page, "location.href"))) // a reload
+	p.finish("warn")
 
-		// The first correction takes back the wrong one of the addresses.
-		p.followUntil("#report")
-		p.click(`#report label:has([value="198.51.100.23"])`)
-		p.write("#report #text", "A mistake.")
-		p.click("#report #review")
-		p.click("#signing #act")
-		p.see(`#seen .listed:has-text("198.51.100.23") .badge`)
-		p.finish("correct")
-		p.finish("stop")
+	// The address is ticked in the wrong list, after which the desk cannot take it back.
+	p.followUntil("#report")
+	p.click(`#report label:has([name=remove][value="198.51.100.25"])`)
+	p.click("#report #text")
+	p.must(p.Type("A mistake."))
+	p.click("#report #review")
+	p.click("#signing #act")
+	p.await("#warn-again")
+	p.finish("correct")
+	p.finish("stop")
+	p.finish("hand-over")
 
-		log := p.readLog()
-		corrections := log.ours[hotline.KindSupplement]
-		p.checkResults([]string{"acknowledge", "hand-over", "warn", "correct", "stop"}, []time.Time{log.flash,
-			log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindHandover][0], log.ours[hotline.KindAlert][0],
-			corrections[len(corrections)-1], log.ours[hotline.KindInformation][0]})
-		p.interrupt()
-	})
+	log := p.readLog()
+	last := func(k hotline.Kind) time.Time { return log.ours[k][len(log.ours[k])-1] }
+	p.checkResults([]string{"acknowledge", "warn", "correct", "stop", "hand-over"}, []time.Time{log.flash,
+		log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindAlert][0], last(hotline.KindSupplement),
+		last(hotline.KindInformation), last(hotline.KindHandover)})
+	p.interrupt()
 }
 
 // trainee is the browser of an officer who practises.
@@ -88,7 +82,7 @@ type trainee struct {
 	program *exec.Cmd
 	dir     string // for the program's temporary files
 	home    string
-	steps   int
+	kept    []string // names of pictures
 }
 
 func startPractice(t *testing.T, chromium *browser.Browser, programs string, l codebook.Language) *trainee {
@@ -123,9 +117,12 @@ func startPractice(t *testing.T, chromium *browser.Browser, programs string, l c
 	return nil
 }
 
-// keep takes a picture of the window, if pictures are wanted.
+// keep takes the first picture of a name, if pictures are wanted.
 func (p *trainee) keep(name string) {
-	p.picture(fmt.Sprintf("practice-%s-%02d-%s", p.book.Language(), p.steps, name))
+	if !slices.Contains(p.kept, name) {
+		p.kept = append(p.kept, name)
+		p.picture(fmt.Sprintf("practice-%s-%s", p.book.Language(), name))
+	}
 }
 
 const settledHint = `body:has(#view:not([aria-busy])) #coach:not([aria-busy]) [data-control]:not([hidden])`
@@ -149,21 +146,32 @@ const followHint = `(() => {
 	return hint.dataset.key;
 })()`
 
+// await waits until the page has an element. Unlike see, it costs nothing while it waits.
+func (p *trainee) await(selector string) {
+	p.t.Helper()
+	p.must(p.Eval(fmt.Sprintf(`new Promise((done, fail) => {
+		const selector = %q, look = () => document.querySelector(selector) && done(changes.disconnect());
+		const changes = new MutationObserver(look);
+		changes.observe(document, { subtree: true, childList: true, attributes: true });
+		setTimeout(fail, 180000, 'the page lacks ' + selector);
+		look();
+	})`, selector), nil))
+}
+
 // followUntil follows the hints until the page has an element.
 func (p *trainee) followUntil(goal string) {
 	p.t.Helper()
 	const maxSteps = 40
 	for range maxSteps {
-		p.see(goal + ", " + settledHint)
+		p.await(goal + ", " + settledHint)
 		if eval[bool](p.page, fmt.Sprintf(`Boolean(document.querySelector(%q))`, goal)) {
 			return
 		}
-		p.steps++
-		p.keep("hint")
+		p.keep(eval[string](p.page, `document.querySelector('#coach [data-key]:not([hidden])')?.dataset.key ?? ''`))
 		// The desk answers a pasted log or a form's last answer after a pause.
 		switch key := eval[string](p.page, followHint); key {
 		case "paste", "missing":
-			p.gone(`#coach [data-key="` + key + `"]:not([hidden])`)
+			p.await(`#coach:not(:has([data-key="` + key + `"]:not([hidden])))`)
 		}
 	}
 	p.must(fmt.Errorf("%d hints do not lead to %s", maxSteps, goal))
@@ -172,7 +180,7 @@ func (p *trainee) followUntil(goal string) {
 // finish follows the hints of a task until the coach shows another.
 func (p *trainee) finish(task string) {
 	p.t.Helper()
-	p.see(`#coach [data-task="` + task + `"]`)
+	p.await(`#coach [data-task="` + task + `"]`)
 	p.see(`#practice:has-text("` + p.book.Text("console.practice") + `")`)
 	p.followUntil(`#coach [data-task]:not([data-task="` + task + `"])`)
 }

@@ -68,7 +68,7 @@ func (x *progress) hints(instrument string) []hint {
 	switch t := x.current(); {
 	case x.flash == nil, x.hasDraft:
 		return nil
-	case t == taskAcknowledge:
+	case x.owesAck:
 		list = acknowledgeHints
 	case x.mustWarn():
 		list = warnHints(firewallLog(x.flash.Time, ourTarget, ourSources...))
@@ -80,8 +80,6 @@ func (x *progress) hints(instrument string) []hint {
 		list = askHints(firewallLog(x.flash.Time, theirTarget, theirSource, theirSource))
 	case !x.isAnswered:
 		return nil
-	case x.owesAck:
-		list = acknowledgeHints
 	default:
 		list = confirmHints(casePath(instrument, x.asked))
 	}
@@ -97,10 +95,12 @@ func warnHints(log string) []hint {
 	return append([]hint{
 		signHint,
 		{Key: "write", Control: ".view-warn #f-text", Wants: anyText},
-		{Key: "urgency", Control: ".view-warn #q-precedence:not(:has(:checked)) [value=FLASH]"},
+		{Key: "urgency", Control: ".view-warn [name=precedence][value=FLASH]:not(:checked)"},
+		{Key: "actual", Control: ".view-warn [name=status][value=ACTUAL]:not(:checked)"},
 		{Key: "questions", Control: `.view-warn #q-answer [id$="-yes"]:not(:checked)`},
 		{Key: "missing", Control: ".view-warn .missing a"},
 		{Key: "sign", Control: ".view-warn #sign"},
+		{Key: "choose", Control: ".view-warn #act"},
 	}, reportHints(log, wrongSource, hotline.KindAlert)...)
 }
 
@@ -118,7 +118,7 @@ func askHints(log string) []hint {
 func reportHints(log, source string, k hotline.Kind) []hint {
 	const box = ".view-door #f-observation"
 	return []hint{
-		{Key: "paste", Control: box, Wants: source + " ", Log: log},
+		{Key: "paste", Control: box, Wants: source, Log: log},
 		{Key: "who-attacks", Control: fmt.Sprintf("#begin-%s[data-proposed]", k)},
 		{Key: "paste", Control: box, Log: log},
 		{Key: "choose", Control: "#nav-warn"},

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/form"
 )
 
 // A task is the key of its texts.
@@ -96,22 +97,26 @@ func (x *progress) addItem(it *desk.InboxItem) {
 
 // addWarnings looks for the warning about the log of the task, and for its correction.
 func (x *progress) addWarnings(f *casefile.File, us hotline.Party) {
+	var present []string // the desk offers to take back only what our last report lists
 	for _, s := range f.Statements {
-		isWarning := s.Kind == hotline.KindAlert || s.Kind == hotline.KindSupplement
-		if s.From != us || !isWarning {
+		isReport := s.Kind == hotline.KindAlert || form.IsFollowUp(s.Kind)
+		if s.From != us || !isReport {
 			continue
 		}
 		x.hasWarned = true
 		listed := casefile.Listed(s.Body)
-		if !slices.Contains(listed, wrongSource) {
-			continue
+		if slices.Contains(listed, wrongSource) {
+			x.finish(taskWarn, s.Time)
 		}
-		x.finish(taskWarn, s.Time)
-		// A correction must leave something. Otherwise the officer begins with a new warning.
-		if !f.Retracted(s) && len(listed) > 1 {
-			x.toCorrect = &f.ID
+		if !f.Retracted(s) {
+			present = listed
 		}
 	}
+	// A correction must leave something. Otherwise the officer begins with a new warning.
+	if slices.Contains(present, wrongSource) && len(present) > 1 && !f.TakenBack() {
+		x.toCorrect = &f.ID
+	}
+
 	for _, c := range f.Corrections() {
 		if wrong, _ := c.Wrong(); c.Main.From == us && slices.Contains(wrong, wrongSource) {
 			x.finish(taskCorrect, c.Main.Time)

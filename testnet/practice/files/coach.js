@@ -38,14 +38,22 @@ function point() {
   framed?.toggleAttribute('data-next', true);
 }
 
-// renew fetches the task. A slow answer does not replace a later one.
-let requests = 0, shown = '', retry;
+// renew fetches the task, one request at a time. An answer that is older than a change is dropped.
+let isRenewing = false, isOutdated = false, shown = '', retry;
 async function renew() {
-  const number = ++requests;
+  isOutdated = isRenewing;
+  if (isRenewing) return;
+  isRenewing = true;
   clearTimeout(retry);
   const text = await fetch('/practice/panel?language=' + document.documentElement.lang)
-    .then((answer) => (answer.ok ? answer.text() : ''), () => '');
-  if (number !== requests) return;
+    .then((answer) => (answer.ok ? answer.text() : ''))
+    .catch(() => ''); // console.js shows a lost console.
+  isRenewing = false;
+  if (isOutdated) {
+    renew();
+    return;
+  }
+
   if (text && text !== shown) {
     coach.replaceChildren(...new DOMParser().parseFromString(text, 'text/html').body.childNodes);
     shown = text;
@@ -63,7 +71,7 @@ view.addEventListener('input', point);
 new MutationObserver(point).observe(view, { subtree: true, childList: true, attributes: true });
 
 coach.addEventListener('click', ({ target }) => {
-  if (target.matches('.show-me')) view.querySelector('[data-next]')?.scrollIntoView({ block: 'center' });
+  if (target.matches('.show-me, .control')) view.querySelector('[data-next]')?.scrollIntoView({ block: 'center' });
 });
 new ResizeObserver(() => document.documentElement.style.setProperty('--band', band.offsetHeight + 'px')).observe(band);
 coach.ariaLive = 'polite';
