@@ -162,19 +162,21 @@ func (p *trainee) await(selector string) {
 func (p *trainee) followUntil(goal string) {
 	p.t.Helper()
 	const maxSteps = 40
+	var followed []string
 	for range maxSteps {
 		p.await(goal + ", " + settledHint)
 		if eval[bool](p.page, fmt.Sprintf(`Boolean(document.querySelector(%q))`, goal)) {
 			return
 		}
 		p.keep(eval[string](p.page, `document.querySelector('#coach [data-key]:not([hidden])')?.dataset.key ?? ''`))
+		key := eval[string](p.page, followHint)
+		followed = append(followed, key)
 		// The desk answers a pasted log or a form's last answer after a pause.
-		switch key := eval[string](p.page, followHint); key {
-		case "paste", "missing":
+		if key == "paste" || key == "missing" {
 			p.await(`#coach:not(:has([data-key="` + key + `"]:not([hidden])))`)
 		}
 	}
-	p.must(fmt.Errorf("%d hints do not lead to %s", maxSteps, goal))
+	p.must(fmt.Errorf("the hints %q do not lead to %s", followed, goal))
 }
 
 // finish follows the hints of a task until the coach shows another.

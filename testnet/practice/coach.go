@@ -85,7 +85,7 @@ func (p *Practice) newPanel(s speaker, x *progress) *panel {
 
 	page.Number = strconv.Itoa(slices.Index(tasks, page.Task) + 1)
 	page.Hints = x.hints(p.observer.Settings.Instrument())
-	page.MustWarnAgain = x.mustWarn() && x.hasWarned && !x.hasDraft
+	page.MustWarnAgain = x.mustWarn() && x.reported != 0 && !x.hasDraft
 	page.WaitsFor = "wait-neighbour"
 	if x.hasDraft {
 		page.WaitsFor = "wait-colleague"

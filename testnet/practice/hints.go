@@ -36,10 +36,10 @@ func firewallLog(before hotline.Time, target string, sources ...string) string {
 type hint struct {
 	Key     string // of its text
 	Control string // a CSS selector
-	// If Wants is set, the control is a text field, and the hint applies only while the text lacks
-	// that. anyText is for a field that must not stay empty.
-	Wants string
-	Log   string // to paste
+	// If Wants is set, the hint applies only while the text of the control lacks that, or the text
+	// of the element In. anyText is for a field that must not stay empty.
+	Wants, In string
+	Log       string // to paste
 }
 
 const anyText = " "
@@ -71,7 +71,8 @@ func (x *progress) hints(instrument string) []hint {
 	case x.owesAck:
 		list = acknowledgeHints
 	case x.mustWarn():
-		list = warnHints(firewallLog(x.flash.Time, ourTarget, ourSources...))
+		// A second attempt gets new times, or the desk would take it for the first.
+		list = warnHints(firewallLog(max(x.flash.Time, x.reported), ourTarget, ourSources...))
 	case t == taskCorrect:
 		list = correctHints(casePath(instrument, x.toCorrect))
 	case t == taskHandOver:
@@ -94,6 +95,7 @@ func (x *progress) mustWarn() bool {
 func warnHints(log string) []hint {
 	return append([]hint{
 		signHint,
+		{Key: "choose", Control: "#nav-warn", Wants: wrongSource, In: ".view-warn #rows"},
 		{Key: "write", Control: ".view-warn #f-text", Wants: anyText},
 		{Key: "urgency", Control: ".view-warn [name=precedence][value=FLASH]:not(:checked)"},
 		{Key: "actual", Control: ".view-warn [name=status][value=ACTUAL]:not(:checked)"},

@@ -30,7 +30,7 @@ type progress struct {
 
 	hasDraft   bool            // a statement of the officer waits for a colleague
 	owesAck    bool            // a statement of XB waits for the officer
-	hasWarned  bool            // some warning was sent, but perhaps not the one of the task
+	reported   hotline.Time    // of our last warning or follow-up, about whatever; 0 if none
 	toCorrect  *hotline.CaseID // where a warning of ours lists wrongSource
 	asked      *hotline.CaseID // where we have last asked to stop, and not retracted that
 	isAnswered bool            // XB has replied to that request
@@ -103,7 +103,7 @@ func (x *progress) addWarnings(f *casefile.File, us hotline.Party) {
 		if s.From != us || !isReport {
 			continue
 		}
-		x.hasWarned = true
+		x.reported = max(x.reported, s.Time)
 		listed := casefile.Listed(s.Body)
 		if slices.Contains(listed, wrongSource) {
 			x.finish(taskWarn, s.Time)

@@ -10,9 +10,13 @@ const retryPause = 2000; // ms
  * @param {HTMLElement} hint
  * @returns {HTMLElement | undefined}
  */
-function controlOf({ dataset: { control, wants } }) {
-  const isSatisfied = (e) => wants && e.value?.trim() && e.value.includes(wants.trim());
-  return [...document.querySelectorAll(control)].find((e) => e.checkVisibility() && !isSatisfied(e));
+function controlOf({ dataset }) {
+  const control = [...document.querySelectorAll(dataset.control)].find((e) => e.checkVisibility());
+  if (!control || !dataset.wants) return control;
+  const holder = dataset.in ? document.querySelector(dataset.in) : control;
+  if (!holder) return undefined;
+  const text = (holder.value ?? holder.textContent).trim();
+  return text && text.includes(dataset.wants.trim()) ? undefined : control;
 }
 
 /**
