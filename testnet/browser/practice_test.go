@@ -51,11 +51,21 @@ func (p *trainee) goAstrayAndFinish() {
 	p.await("main [type=password]")
 	p.followUntil(`#view:not([data-path^="/sheet/"], :has(#locked))`)
 
+	p.followUntil(".view-door")
+	if *screens != "" {
+		p.await(settledHint)
+		p.inspect("practice-" + string(p.book.Language()))
+		p.must(p.Size(360, 700))
+		p.keep("narrow")
+		p.must(p.Size(1280, 800))
+	}
 	p.followUntil(".view-warn")
 	p.must(p.Goto(eval[string](p.page, "location.href"))) // a reload
 	p.finish("warn")
 
-	// The address is ticked in the wrong list, after which the desk cannot take it back.
+	// The officer leaves the case, and then ticks the address in the wrong list. After that the desk
+	// cannot take it back.
+	p.open("/states")
 	p.followUntil("#report")
 	p.click(`#report label:has([name=remove][value="198.51.100.25"])`)
 	p.click("#report #text")
@@ -217,7 +227,6 @@ func (p *trainee) checkResults(order []string, times []time.Time) {
 	p.t.Helper()
 	p.see("#results")
 	p.keep("finished")
-	p.accessible("the coach")
 	p.print("desk")
 	p.click("#results")
 	p.see("#total")

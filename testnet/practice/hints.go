@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/network"
 )
 
 // The attacks of the tasks. XA has 198.51.100.0/24, and XB 203.0.113.0/24.
@@ -45,7 +46,7 @@ type hint struct {
 const anyText = " "
 
 var (
-	passphraseHint = hint{Key: "passphrase", Control: "main [type=password]", Wants: anyText}
+	passphraseHint = hint{Key: "passphrase", Control: "main [type=password]", Wants: network.Passphrase}
 	unlockHint     = hint{Key: "choose", Control: "#locked button"}
 	signHint       = hint{Key: "sign", Control: "#signing #act"}
 
