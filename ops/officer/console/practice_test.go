@@ -53,5 +53,5 @@ func TestDeskWithARealConventionIsNotMarked(t *testing.T) {
 	b.markPractice(practice, b.XA.Convention.ID.String())
 	practice.Settings.Name = "practice"
 	b.run(practice, actual)
-	b.Browser.Get("/").Is(http.StatusOK).Lacks("PRACTICE")
+	b.Browser.Get("/").Has(`id="view"`).Lacks("PRACTICE")
 }
