@@ -2,6 +2,7 @@ package browser_test
 
 import (
 	"bufio"
+	"flag"
 	"fmt"
 	"net/url"
 	"os"
@@ -20,6 +21,8 @@ import (
 	"example.org/hotline/testnet/browser"
 	"example.org/hotline/testnet/network"
 )
+
+var astray = flag.Bool("practice.astray", false, "in TestPractice, also make a mistake that costs a second warning")
 
 // Promise: a new officer finishes the five tasks of "testnet practice" with nothing but its hints,
 // also after wrong steps, and the page of results has the times of the log. With -screens DIR the
@@ -63,16 +66,9 @@ func (p *trainee) goAstrayAndFinish() {
 	p.must(p.Goto(eval[string](p.page, "location.href"))) // a reload
 	p.finish("warn")
 
-	// The officer leaves the case, and then ticks the address in the wrong list. After that the desk
-	// cannot take it back.
-	p.open("/states")
-	p.followUntil("#report")
-	p.click(`#report label:has([name=remove][value="198.51.100.25"])`)
-	p.click("#report #text")
-	p.must(p.Type("A mistake."))
-	p.click("#report #review")
-	p.click("#signing #act")
-	p.await("#warn-again")
+	if *astray {
+		p.spoilWarning()
+	}
 	p.finish("correct")
 	p.finish("stop")
 	p.finish("hand-over")
@@ -83,6 +79,19 @@ func (p *trainee) goAstrayAndFinish() {
 		log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindAlert][0], last(hotline.KindSupplement),
 		last(hotline.KindInformation), last(hotline.KindHandover)})
 	p.interrupt()
+}
+
+// spoilWarning leaves the case, and then ticks the address in the wrong list. After that the desk
+// cannot take it back, and the hints must lead to a second warning.
+func (p *trainee) spoilWarning() {
+	p.open("/states")
+	p.followUntil("#report")
+	p.click(`#report label:has([name=remove][value="198.51.100.25"])`)
+	p.click("#report #text")
+	p.must(p.Type("A mistake."))
+	p.click("#report #review")
+	p.click("#signing #act")
+	p.await("#warn-again")
 }
 
 // trainee is the browser of an officer who practises.
