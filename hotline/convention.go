@@ -156,6 +156,33 @@ type Terms struct {
 	Contacts int64 `cbor:"23,keyasint,omitempty" json:"contacts"`
 }
 
+// Term returns the agreed term of a duty that people owe, or 0 if there is none.
+func (t *Terms) Term(duty Duty, p Precedence) Time {
+	switch duty {
+	case DutyAssess:
+		return Time(t.Assess)
+	case DutyAlert:
+		return Time(min(t.Alert.At(p), t.AlertCap))
+	case DutyRatify:
+		return Time(t.Ratify)
+	case DutyAcknowledge:
+		return Time(t.Acknowledge.At(p))
+	case DutySupplement:
+		return Time(t.Supplement)
+	case DutyProgress:
+		return Time(t.Progress.At(p))
+	case DutyFinal:
+		return Time(t.Final)
+	case DutyReply:
+		return Time(t.Reply.At(p))
+	case DutyAssist:
+		return Time(t.Assist.At(p))
+	case DutyConsult:
+		return Time(t.Consult)
+	}
+	return 0
+}
+
 // maxLineAlarm is the largest allowed value of Terms.LineAlarm.
 const maxLineAlarm = 16
 

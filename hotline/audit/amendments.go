@@ -22,33 +22,6 @@ type Shortening struct {
 	Signed bool         `json:"signed"` // the party that owed the duty signed that version
 }
 
-// termOf returns the agreed term of a duty that people owe, or 0 if there is none.
-func termOf(t *hotline.Terms, duty hotline.Duty, p hotline.Precedence) hotline.Time {
-	switch duty {
-	case hotline.DutyAssess:
-		return hotline.Time(t.Assess)
-	case hotline.DutyAlert:
-		return hotline.Time(min(t.Alert.At(p), t.AlertCap))
-	case hotline.DutyRatify:
-		return hotline.Time(t.Ratify)
-	case hotline.DutyAcknowledge:
-		return hotline.Time(t.Acknowledge.At(p))
-	case hotline.DutySupplement:
-		return hotline.Time(t.Supplement)
-	case hotline.DutyProgress:
-		return hotline.Time(t.Progress.At(p))
-	case hotline.DutyFinal:
-		return hotline.Time(t.Final)
-	case hotline.DutyReply:
-		return hotline.Time(t.Reply.At(p))
-	case hotline.DutyAssist:
-		return hotline.Time(t.Assist.At(p))
-	case hotline.DutyConsult:
-		return hotline.Time(t.Consult)
-	}
-	return 0
-}
-
 // Relaxation says that an amendment has lengthened the term of a duty. After is 0 if it has
 // abolished the term.
 type Relaxation struct {
@@ -60,7 +33,7 @@ type Relaxation struct {
 func Relaxations(previous, next *hotline.Terms) (list []Relaxation) {
 	for duty := hotline.DutyAssess; duty <= hotline.DutyConsult; duty++ {
 		for p := hotline.Flash; p <= hotline.Routine; p++ {
-			before, after := termOf(previous, duty, p), termOf(next, duty, p)
+			before, after := previous.Term(duty, p), next.Term(duty, p)
 			if before != 0 && (after == 0 || after > before) {
 				list = append(list, Relaxation{duty, before, after})
 				break
@@ -78,7 +51,7 @@ func (r *Report) shorteningOf(v *Verdict) *Shortening {
 		return nil
 	}
 	termIn := func(i int) hotline.Time {
-		return termOf(&r.conventions[i].Terms, OwedDutyClass(v), precedence)
+		return r.conventions[i].Terms.Term(OwedDutyClass(v), precedence)
 	}
 	// A version can reach a log after its date. Until then, that log gives the older, longer term.
 	applied := r.versionAt(v.Opened)

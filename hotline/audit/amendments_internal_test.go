@@ -11,7 +11,7 @@ import (
 func TestEveryOwedDutyHasATerm(t *testing.T) {
 	terms, _ := hotline.Profile("crisis")
 	for d := hotline.DutyAssess; d <= hotline.DutyContacts; d++ {
-		if d.Owned() && termOf(&terms, d, hotline.Flash) == 0 {
+		if d.Owned() && terms.Term(d, hotline.Flash) == 0 {
 			t.Errorf("termOf lacks the duty %s", d)
 		}
 	}

@@ -89,7 +89,7 @@ type Span struct{ From, Until hotline.Time }
 // Stand is how a request to stop stands at one time.
 type Stand struct {
 	Stands bool // it was made, and is not retracted
-	// Since is when it was first made, or when the traffic came back after a confirmed end.
+	// Since is when it was first made, even if the traffic has ended and come back since.
 	Since hotline.Time
 	// Ended is when the victim confirmed the end, or 0. If the request was passed on, that is the
 	// victim at the beginning of the trail.
@@ -178,8 +178,8 @@ func (rows caseRows) before(t hotline.Time) caseRows {
 // all-clear.
 func standOf(a *casefile.Attack) Stand {
 	s := Stand{Stands: a.Stop != nil, Since: a.Since}
-	if a.Says == hotline.TrafficEnded && a.Claim.Kind == casefile.ChangeEnded {
-		s.Ended = a.Claim.Statement.Time
+	if end := a.ConfirmedEnd(); end != nil {
+		s.Ended = end.Time
 	}
 	return s
 }

@@ -80,6 +80,9 @@ func (f *File) request(x *Statement, asked hotline.Party) *Request {
 // Attack returns the state between the asker and the asked party.
 func (q *Request) Attack() *Attack { return q.file.Between(q.From, q.Asked) }
 
+// Duty returns the duty of the asked party to answer.
+func (q *Request) Duty() hotline.Duty { return answerDuties[q.Kind] }
+
 // Withdrawn reports whether the asker has retracted the request.
 func (q *Request) Withdrawn() bool { return q.file.Retracted(q.Statement) }
 

@@ -295,7 +295,8 @@ func (a *Attack) conclude() {
 // cannot undo: a retracted request with its answers and complaints, and a retracted "done".
 type History struct {
 	Changes []Change
-	// Since is when the victim first asked to stop, or when the traffic last came back.
+	// Since is when the victim first asked to stop. Traffic that comes back does not change it, or
+	// a long attack would be timed by its last wave.
 	Since hotline.Time
 	// Claim is the newest of ChangeEnded, ChangeRelapse and ChangeContradiction, or zero.
 	Claim Change
@@ -308,6 +309,15 @@ type History struct {
 
 	done  *Statement // the "done" since the last complaint, or nil
 	asked bool       // a request to stop stands
+}
+
+// ConfirmedEnd returns the victim's statement that the traffic has ended, or nil if there is none,
+// or the traffic has come back since. Unread messages beside it do not count.
+func (a *Attack) ConfirmedEnd() *Statement {
+	if a.Says == hotline.TrafficEnded && a.Claim.Kind == ChangeEnded {
+		return a.Claim.Statement
+	}
+	return nil
 }
 
 // Change is a statement that moved a request to stop on, or put it off.
@@ -358,8 +368,9 @@ func (h *History) record(e event) {
 	}
 	switch {
 	case ended && (e.what == saysContinues || e.what == asks && !e.void):
-		h.Claim, h.Since, h.done = add(ChangeRelapse), e.Time, nil
+		h.Claim, h.done = add(ChangeRelapse), nil
 		if e.what == asks {
+			h.Since = cmp.Or(h.Since, e.Time)
 			add(ChangeAsked)
 		}
 	case e.what == asks && !ended:

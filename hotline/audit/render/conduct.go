@@ -26,8 +26,9 @@ type conclusion struct {
 	// of their own.
 	Attacks        []attackGroup
 	Standings      []standingsTable
-	StandingNotes  []string    // explain the marks beside the parties
-	Stops          *stopsTable // of a review
+	StandingNotes  []string        // explain the marks beside the parties
+	Stops          *stopsTable     // of a review
+	Responses      *responsesTable // of a review
 	Scope          []string
 	Legend         string // of the marks, if a finding is Unended
 	Sections       []partySection
@@ -126,6 +127,7 @@ func (w translator) concludeCounts(c *tally.Conduct, review *tally.Review) *conc
 	out.TwoClocks = w.book.Text("audit.two-clocks")
 	if review != nil && review.Stops != nil { // the review of an earlier release has none
 		out.Opening, out.Stops = w.describeOpening(review.Stops, c), w.describeStops(review)
+		out.Responses = w.describeResponses(review)
 	}
 	return out
 }
@@ -412,6 +414,7 @@ func (w translator) writeConclusion(out io.Writer, c *conclusion) {
 		w.writeAttacks(out, c.Attacks)
 		w.writeStandings(out, c)
 	}
+	w.writeResponses(out, c.Responses)
 	w.writeStops(out, c.Stops)
 	writeLines(out, c.Scope)
 	c.writeSections(out)

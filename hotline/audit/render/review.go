@@ -183,11 +183,12 @@ type reviewLine struct {
 }
 
 // WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. The lines of the requests to
-// stop come first, and those of all requests last; both have columns of their own. A party without
-// a duty has one line for each article, with 0 duties if its log shows so, and with empty cells if
-// the exports do not show its duties. "export" says how much of the party's log was given.
+// stop come first, and those of all requests and of the response times last; each have columns of
+// their own. A party without a duty has one line for each article, with 0 duties if its log shows
+// so, and with empty cells if the exports do not show its duties. "export" says how much of the
+// party's log was given.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
-	head := strings.Join([]string{reviewColumns, requestColumns, stopsCSVColumns}, ",")
+	head := strings.Join([]string{reviewColumns, requestColumns, stopsCSVColumns, responseColumns}, ",")
 	export := slices.Index(strings.Split(head, ","), "export")
 	exports := map[hotline.Party]string{}
 	for _, c := range s.Parties {
@@ -240,6 +241,14 @@ func reviewCSVLines(s *tally.Review) iter.Seq2[hotline.Party, []string] {
 		}
 		for _, g := range cmp.Or(s.Requests, new(tally.Requests)).Counts {
 			if !yield(g.Party, append(start(requestsTitle, g.Status, g.Party, g.Asker), requestCells(&g)...)) {
+				return
+			}
+		}
+		noStop := make([]string, strings.Count(stopsCSVColumns, ",")) // all but "export"
+		for _, p := range s.Responses {
+			line := slices.Concat(start(responsesTitle, hotline.Actual.String(), p.Party, ""), noRequest, noStop)
+			if !yield(p.Party, slices.Concat(line, responseCSVCells("acknowledge", p.Acknowledge))) ||
+				!yield(p.Party, slices.Concat(line, responseCSVCells("answer", p.Answer))) {
 				return
 			}
 		}

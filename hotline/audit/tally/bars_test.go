@@ -68,7 +68,7 @@ func TestPeriodBefore(t *testing.T) {
 		return hotline.Time(time.Date(2027, month, day, hour, 0, 0, 0, time.UTC).UnixMilli())
 	}
 	for until, want := range map[hotline.Time]hotline.Time{at(4, 1, 0): at(2, 1, 0), at(4, 2, 0): at(1, 28, 0), at(3, 1, 12): at(2, 28, 12)} {
-		if got := startOfPeriodBefore(at(3, 1, 0), until); got != want {
+		if got := StartOfPeriodBefore(at(3, 1, 0), until); got != want {
 			t.Errorf("until %d: from %d, want %d", until, got, want)
 		}
 	}

@@ -2,6 +2,7 @@ package tally
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -48,8 +49,10 @@ type Review struct {
 	Conduct *Conduct   `json:"conduct,omitempty"`
 	Parties []Coverage `json:"parties"`
 	// Stops counts the requests to stop that were made to each party.
-	Stops    *Stops          `json:"requests_to_stop,omitempty"`
-	Articles []ArticleReview `json:"articles"`
+	Stops *Stops `json:"requests_to_stop,omitempty"`
+	// Responses has a row for each of Parties.
+	Responses []PartyResponses `json:"response_times,omitempty"`
+	Articles  []ArticleReview  `json:"articles"`
 	// Requests counts the requests in the inquiries of the period. It is nil if there are none.
 	Requests *Requests `json:"requests,omitempty"`
 	// More counts the duties that are left out because the review would exceed MaxDirections rows.
@@ -350,13 +353,17 @@ func NewReview(r *audit.Report, articles []Article, from, until hotline.Time) (*
 	if err != nil {
 		return nil, err
 	}
+	responses := newResponseCounter(r, c.review.Parties, from, until)
 	for v, err := range r.Verdicts() {
 		if err == nil {
-			err = c.Add(&v)
+			err = errors.Join(responses.add(&v), c.Add(&v))
 		}
 		if err != nil {
 			return nil, err
 		}
+	}
+	if c.review.Responses, err = responses.finish(); err != nil {
+		return nil, err
 	}
 	s, err := c.Finish(articles)
 	if err == nil {

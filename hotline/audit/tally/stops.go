@@ -44,8 +44,8 @@ type StopCount struct {
 	Contradictions uint64 `json:"contradictions"` // see casefile.ChangeContradiction
 	Relapses       uint64 `json:"relapses"`       // see casefile.ChangeRelapse
 	Interim        uint64 `json:"interim_replies"`
-	// The time from the request to the confirmed end in milliseconds: the median by nearest rank,
-	// and the longest.
+	// The time from the first request to the last confirmed end in milliseconds: the median by
+	// nearest rank, and the longest.
 	MedianToEnd  hotline.Time `json:"median_to_end,omitempty"`
 	LongestToEnd hotline.Time `json:"longest_to_end,omitempty"`
 
@@ -118,7 +118,7 @@ func countStops(r *audit.Report, covered []Coverage, from, until hotline.Time) (
 	for _, c := range covered {
 		parties = append(parties, c.Party)
 	}
-	before := startOfPeriodBefore(from, until)
+	before := StartOfPeriodBefore(from, until)
 	var periods [2]*Stops
 	// An Until of 0 would select everything.
 	for i, period := range []audit.Selection{{From: from, Until: until}, {From: before, Until: max(from, 1)}} {
@@ -138,9 +138,9 @@ func countStops(r *audit.Report, covered []Coverage, from, until hotline.Time) (
 	return s, nil
 }
 
-// startOfPeriodBefore goes back as many months as a period of whole months has, and otherwise as
+// StartOfPeriodBefore goes back as many months as a period of whole months has, and otherwise as
 // many days.
-func startOfPeriodBefore(from, until hotline.Time) hotline.Time {
+func StartOfPeriodBefore(from, until hotline.Time) hotline.Time {
 	a, b := from.Std(), until.Std()
 	if months := 12*(b.Year()-a.Year()) + int(b.Month()-a.Month()); months > 0 && a.Day() == 1 && b.Day() == 1 {
 		return hotline.Time(max(0, a.AddDate(0, -months, 0).UnixMilli()))
