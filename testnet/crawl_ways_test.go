@@ -41,7 +41,7 @@ var notCrawled = byWay(map[string]string{
 	"is an empty form for a note":                                  `GET /note/{instrument}/{party}/{id}`,
 	"repeats the steps of /traffic and /review, which are crawled": `POST /together/{instrument}`,
 	"has only counts and times": `hotline send tally, hotline drill evaluate, hotline picture send, hotline picture show,
-		POST /picture/{instrument}`,
+		POST /picture/{instrument}, hotline figures, GET /figures`,
 	"needs a loss; cmd/hotline/lost_test.go follows the label": `hotline retry,
 		GET /lost/{instrument}/{id}, POST /lost/{instrument}/{id}`,
 	"stays on the officer's screen":                                `GET /typed, POST /typed`,

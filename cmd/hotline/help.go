@@ -53,7 +53,7 @@ func addHelp(root *cobra.Command) {
 			"triage", "detect", "adopt", "assess", "withdraw", "retract"}},
 		{Title: "Requests and questions", Commands: []string{
 			"inquire", "reply", "confirm", "question", "position", "admit", "finding"}},
-		{Title: "At the desk", Commands: []string{"note", "file", "picture", "drill", "codebook", "lock"}},
+		{Title: "At the desk", Commands: []string{"note", "file", "picture", "figures", "drill", "codebook", "lock"}},
 		{Title: "When a line or a group fails", Commands: []string{"card", "envelope", "retry", "recover"}},
 		{Title: "Setting up", Commands: []string{
 			"documents", "contacts", "networks", "resend", "key", "convention", "directory", "party"}},

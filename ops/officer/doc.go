@@ -40,6 +40,7 @@
 //	unlock    the signing key, and the agent that holds it
 //	officer   this package: the session, and the acts that sign
 //	flood     asks many states at once to stop a flood
+//	figures   the response times of a period or an exercise
 //	card      the printed cards by the telephone
 //	terminal  prints the models as text
 //	report    lays out a report to print

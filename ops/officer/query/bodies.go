@@ -40,8 +40,14 @@ func (s *Connection) ExpectCase(ctx context.Context, id hotline.CaseID) {
 }
 
 // ListCase returns the statements of a case, rejected ones too, the newest first.
-func (s *Connection) ListCase(ctx context.Context, id hotline.CaseID) (list []desk.InboxItem, err error) {
-	r := desk.InboxRequest{Kinds: KindsAllowedInCase(), Case: &id}
+func (s *Connection) ListCase(ctx context.Context, id hotline.CaseID) ([]desk.InboxItem, error) {
+	return s.ListCaseWith(ctx, id, desk.InboxRequest{})
+}
+
+// ListCaseWith is ListCase with the further fields that r asks for.
+func (s *Connection) ListCaseWith(ctx context.Context, id hotline.CaseID,
+	r desk.InboxRequest) (list []desk.InboxItem, err error) {
+	r.Kinds, r.Case = KindsAllowedInCase(), &id
 	err = s.ScanLog(ctx, r, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Case == nil || *it.Case != id {
 			return true, nil

@@ -36,6 +36,16 @@ func Without[E comparable](list []E, others ...E) []E {
 	return slices.DeleteFunc(slices.Clone(list), In(others))
 }
 
+// Filter returns the elements that keep accepts, in a new list.
+func Filter[E any](list []E, keep func(E) bool) (kept []E) {
+	for _, e := range list {
+		if keep(e) {
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}
+
 // Union returns a, followed by the elements of b that it lacks.
 func Union[E comparable](a, b []E) []E { return slices.Concat(a, Without(b, a...)) }
 

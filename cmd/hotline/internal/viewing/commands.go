@@ -15,5 +15,5 @@ import (
 // Commands returns the verbs of this package.
 func Commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{newStatusCmd(a), newInboxCmd(a), newShowCmd(a), newSearchCmd(a), newFileCmd(a),
-		newNoteCmd(a), newCodebookCmd(a)}
+		newNoteCmd(a), newFiguresCmd(a), newCodebookCmd(a)}
 }

@@ -46,11 +46,8 @@ func printShift(r *web.Request, i *session.Session) (*web.Response, error) {
 // pageToPrint sends a report as a document of its own. Its reader may need another language than
 // the desk's, so its links change the language of that page alone.
 func pageToPrint(r *web.Request, made *board.Report) (*web.Response, error) {
-	book := r.Book
+	book := bookToPrintIn(r)
 	made.Summary = r.TypedWords("summary")
-	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
-		book = r.Site.Book(l)
-	}
 	var ceiling hotline.TLP
 	if asked := r.FormValue("up-to"); asked != "" {
 		n := slices.IndexFunc(report.Ceilings, func(label hotline.TLP) bool { return label.String() == asked })
@@ -62,11 +59,23 @@ func pageToPrint(r *web.Request, made *board.Report) (*web.Response, error) {
 	links := otherVersions(made, book, ceiling)
 	var page bytes.Buffer
 	err := report.WriteUpTo(&page, made, ceiling, book, links...)
+	return documentToPrint(page.String(), report.Policy()), err
+}
+
+func bookToPrintIn(r *web.Request) *codebook.Book {
+	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
+		return r.Site.Book(l)
+	}
+	return r.Book
+}
+
+// documentToPrint sends a page without the desk's layout, under its own content security policy.
+func documentToPrint(page, policy string) *web.Response {
 	return &web.Response{Download: func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
-		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")
-		_, _ = io.WriteString(w, web.WithoutFormMemory(page.String())) // an error means that the browser has left
-	}}, err
+		w.Header().Set("Content-Security-Policy", policy+"; frame-ancestors 'none'")
+		_, _ = io.WriteString(w, web.WithoutFormMemory(page)) // an error means that the browser has left
+	}}
 }
 
 // otherVersions links a report to those in other languages, with or without notes, and up to

@@ -9,6 +9,7 @@
 //	statement.go         one statement or draft; download.go sends its file and its exports
 //	hits.go              what the sensors have seen
 //	shift.go             the handover of the desk
+//	figures.go           the response times
 //	rota.go              who is on call, as a calendar
 //	system.go            our nodes and lines; picture.go has the weekly counts
 //	search.go, print.go, mobile.go  the search, the reports to print, and the paired telephones
@@ -41,6 +42,7 @@ func Routes() map[string]web.View {
 		"POST /search":                           handleSearch,
 		"GET /search":                            searchView,
 		"GET /picture":                           weeklyCountsView,
+		"GET /figures":                           figuresView,
 		"GET /shift":                             shiftView,
 		"GET /rota/{instrument}":                 web.WithSession(rotaView),
 		"GET /mobile":                            mobileView,
