@@ -28,6 +28,7 @@
 //	home      the officer's folder: settings, identity and rights
 //	kept      copies of what was submitted, until each receipt is seen
 //	compose   what a new statement says
+//	exercise  scenarios, and what was done in an exercise
 //	guide     what is still to be asked
 //	words     the models of screens, and phrases in the reader's language
 //	review    what an officer must know before signing

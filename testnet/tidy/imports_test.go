@@ -19,7 +19,7 @@ var floors = map[string][]string{
 	// Nothing below words knows about screens, and nothing below query asks a node. The dot is the
 	// package officer itself.
 	"ops/officer/": {"seq", "prose", "fault", "glean", "history", "form", "home", "kept", "compose",
-		"guide", "words", "review", "board", "query", "courier", "archive", "search", "cases", "unlock",
+		"exercise", "guide", "words", "review", "board", "query", "courier", "archive", "search", "cases", "unlock",
 		".", "flood", "card", "terminal", "report", "console"},
 }
 

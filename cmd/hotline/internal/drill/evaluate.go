@@ -1,312 +1,42 @@
 package drill
 
 import (
-	"cmp"
+	"context"
+	"errors"
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/exercise"
 )
 
-// Record holds one party's view of an exercise, from its ledger. Every time is a ledger's time; 0
-// means that this ledger does not hold it.
-type Record struct {
-	Party hotline.Party // owner of the ledger
-	Case  hotline.CaseID
-	// T0 is the time of detection, taken from the header of the detection or of a later statement.
-	T0         hotline.Time
-	Adopted    hotline.Time // when the detection was logged
-	Assessed   hotline.Time // when the first assessment was logged
-	Now        hotline.Time // Now is the current time by the clock of the node that was asked.
-	Statements []Statement  // Statements are in the order of the ledger.
-}
+// ErrOtherScript means that a case belongs to no exercise of the given script.
+var ErrOtherScript = errors.New("the case is not of this script")
 
-// Statement is a statement from a party's log that may belong to the exercise, with the step that
-// it names.
-type Statement struct {
-	ID hotline.ID
-	// prefix of the script's digest, from the "[drill …]" mark in the text; "" without a mark
-	Script     string
-	Step       string // the script step named by the statement's mark
-	Kind       hotline.Kind
-	From       hotline.Party
-	To         []hotline.Party
-	Re         *hotline.ID
-	Precedence hotline.Precedence
-	Interim    bool
-	// At is when the sender's ledger recorded the statement.
-	At       hotline.Time
-	Received map[hotline.Party]hotline.Time // when each addressee's ledger recorded the statement
-}
-
-// Outcome is the result of an expectation.
-type Outcome string
-
-const (
-	Met     Outcome = "met"
-	Late    Outcome = "late"
-	Missing Outcome = "missing" // the deadline has passed without the event
-	Open    Outcome = "open"    // the event may still happen in time
-	// Unseen means that the event is between two other parties, so this party's ledger cannot show
-	// it.
-	Unseen Outcome = "unseen"
-)
-
-// Result says whether one event that the exercise expects, such as an acknowledgement, happened in
-// time.
-type Result struct {
-	Expectation `json:"expectation"`
-	Statement   hotline.ID   `json:"statement,omitzero"`
-	Outcome     Outcome      `json:"outcome"`
-	Due         hotline.Time `json:"due,omitempty"`
-	At          hotline.Time `json:"at,omitempty"`
-	// milliseconds past the deadline, if the event was late
-	LateBy int64  `json:"late_by_ms,omitempty"`
-	Why    string `json:"why,omitempty"`
-}
-
-// Way holds the times at which one statement was tendered to one addressee, received and
-// acknowledged.
-type Way struct {
-	Step       string             `json:"step,omitempty"`
-	ID         hotline.ID         `json:"id"`
-	Kind       hotline.Kind       `json:"kind"`
-	Precedence hotline.Precedence `json:"precedence"`
-	From       hotline.Party      `json:"from"`
-	To         hotline.Party      `json:"to"`
-	Tendered   hotline.Time       `json:"tendered"`
-	Received   hotline.Time       `json:"received,omitempty"`
-	// when the acknowledging party's ledger recorded the acknowledgement
-	Acknowledged hotline.Time `json:"acknowledged,omitempty"`
-}
-
-// Evaluation is the assessment of an exercise, based on one party's ledger.
-type Evaluation struct {
-	Name     string         `json:"name,omitempty"`
-	Script   string         `json:"script,omitempty"` // prefix of the drill script's digest
-	Party    hotline.Party  `json:"party"`            // owner of the ledger
-	Case     hotline.CaseID `json:"case"`
-	Status   hotline.Status `json:"status"` // a drill's status is always EXERCISE
-	T0       hotline.Time   `json:"t0"`
-	Adopted  hotline.Time   `json:"adopted,omitempty"`
-	Assessed hotline.Time   `json:"assessed,omitempty"`
-	Ways     []Way          `json:"ways"`
-	Results  []Result       `json:"results"`
-	Judged   int            `json:"judged"` // number of expectations that this ledger can judge
-	OnTime   int            `json:"on_time"`
-	Late     int            `json:"late"`
-	Missing  int            `json:"missing"`
-	Open     int            `json:"open"`
-	// percentage of judged expectations met in time, rounded down
-	Share  int  `json:"on_time_percent"`
-	AllMet bool `json:"all_met"`
-	Passed bool `json:"passed"` // whether the drill met the script's pass criteria
-}
-
-// Evaluate checks a record against a script's expectations. With a nil script it expects every
-// statement to be received and acknowledged, and every inquiry answered, within the convention's
-// time limits.
-func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
-	v := &Evaluation{Party: r.Party, Case: r.Case, Status: hotline.Exercise, T0: r.T0, Adopted: r.Adopted,
-		Assessed: r.Assessed, Ways: deliveryTimelines(r), Results: []Result{}}
-	pass := Pass{OnTime: 100}
-	if s == nil {
-		v.Results = evaluateWithoutScript(r, terms)
-	} else {
-		v.Name, v.Script, pass = s.Name, s.Short(), s.Pass
-		for _, x := range s.Expect {
-			v.Results = append(v.Results, r.judgeScriptExpectation(s, x, terms))
-		}
-	}
-	for i := range v.Results {
-		switch v.Results[i].Outcome {
-		case Met:
-			v.OnTime++
-		case Late:
-			v.Late++
-		case Missing:
-			v.Missing++
-		case Open:
-			v.Open++
-		}
-	}
-	v.Judged = v.OnTime + v.Late + v.Missing + v.Open
-	if v.Judged > 0 {
-		v.Share = 100 * v.OnTime / v.Judged
-	}
-	v.AllMet = v.Judged > 0 && v.OnTime == v.Judged
-	v.Passed = v.Judged > 0 && v.Open == 0 && v.Share >= pass.OnTime && v.Missing <= pass.Missing
-	return v
-}
-
-// evaluateWithoutScript evaluates a record against the convention's time limits, without a script.
-func evaluateWithoutScript(r *Record, terms *hotline.Terms) []Result {
-	list := []Result{}
-	for i := range r.Statements {
-		x := &r.Statements[i]
-		if !x.Kind.Rules().OpensAck {
-			continue
-		}
-		for _, to := range x.To {
-			e := Expectation{Of: x.Kind.String() + " " + x.ID.Short(), From: to, Precedence: x.Precedence}
-			is := []Event{Received, Acknowledged}
-			if x.Kind == hotline.KindInquiry && terms.Reply.At(x.Precedence) > 0 {
-				is = append(is, Replied)
+// EvaluateLog judges the case of an exercise by our own log. If x is nil, the terms alone judge it.
+func EvaluateLog(ctx context.Context, s *officer.Session, x *exercise.Script, in *hotline.CaseID) (*exercise.Evaluation, error) {
+	if x != nil {
+		for e, err := range s.Reader().ExercisesOf(ctx, x) {
+			if err != nil {
+				return nil, err
 			}
-			for _, e.Is = range is {
-				list = append(list, r.judgeExpectation(e, x, terms))
+			if slices.Contains(e.Record.Cases, *in) {
+				return evaluate(s, x, &e.Record), nil
 			}
 		}
 	}
-	return list
+
+	// The announcement may be too old to be listed.
+	r, err := s.Reader().RecordOfCase(ctx, *in)
+	if err != nil {
+		return nil, err
+	}
+	if x != nil && !slices.ContainsFunc(r.Statements, func(st exercise.Statement) bool { return st.Script == x.Short() }) {
+		return nil, ErrOtherScript
+	}
+	return evaluate(s, x, r), nil
 }
 
-// judgeScriptExpectation judges an expectation of a script.
-func (r *Record) judgeScriptExpectation(s *Script, x Expectation, terms *hotline.Terms) Result {
-	of := s.Step(x.Of)
-	if r.Party != of.Party && r.Party != x.From {
-		return Result{Expectation: x, Outcome: Unseen, Why: "neither side is " + string(r.Party)}
-	}
-	if st := r.Find(s, of); st != nil {
-		return r.judgeExpectation(x, st, terms)
-	}
-	// A statement that is not in the ledger is not missing until its step's time plus the allowed
-	// delay has passed.
-	res := Result{Expectation: x, Outcome: Open, Why: of.ID + " is not in this ledger"}
-	res.Due = r.T0 + hotline.Time(of.At+x.Within)
-	switch {
-	case x.Is == Tendered:
-		res.Due -= hotline.Time(of.At)
-	case x.Within == 0:
-		res.Due += hotline.Time(timeLimitForEvent(x.Is, of.Precedence, terms))
-	}
-	if r.T0 > 0 && r.Now >= res.Due {
-		res.Outcome = Missing
-	}
-	return res
+func evaluate(s *officer.Session, x *exercise.Script, r *exercise.Record) *exercise.Evaluation {
+	return exercise.Evaluate(x, r, &s.Documents.ConventionAt(r.Now).Terms)
 }
-
-// Find returns the statement of a step, or nil: the statement with the step's mark or, for an
-// acknowledgement or a reply, one that an officer made by hand.
-func (r *Record) Find(s *Script, x *Step) *Statement {
-	var of *Statement
-	if x.Do == Acknowledge || x.Do == Reply {
-		of = r.Find(s, s.Step(x.Of))
-	}
-	for i := range r.Statements {
-		st := &r.Statements[i]
-		if st.From != x.Party || st.Kind != x.Do.Kind() || st.Interim {
-			continue
-		}
-		if st.Step == x.ID && st.Script == s.Short() || of != nil && st.Re != nil && *st.Re == of.ID {
-			return st
-		}
-	}
-	return nil
-}
-
-// timeLimitForEvent returns the convention's time limit for an event in milliseconds, or 0 if it
-// has none.
-func timeLimitForEvent(is Event, p hotline.Precedence, terms *hotline.Terms) int64 {
-	switch is {
-	case Received:
-		return terms.NonDelivery.At(p)
-	case Acknowledged:
-		return terms.Acknowledge.At(p)
-	case Replied:
-		return terms.Reply.At(p)
-	}
-	return 0
-}
-
-// judgeExpectation judges one expectation of a statement that is in the ledger.
-func (r *Record) judgeExpectation(x Expectation, st *Statement, terms *hotline.Terms) Result {
-	res := Result{Expectation: x, Statement: st.ID}
-	if x.Precedence != 0 && st.Precedence != x.Precedence {
-		res.Outcome, res.Why = Missing, "it is "+st.Precedence.String()+", not "+x.Precedence.String()
-		return res
-	}
-	from := st.Received[x.From]
-	switch x.Is {
-	case Tendered:
-		from, res.At = r.T0, st.At
-	case Received:
-		from, res.At = st.At, from
-	case Acknowledged:
-		res.At = r.finalAnswerTime(st, x.From, hotline.KindAcknowledgement)
-	case Replied:
-		res.At = r.finalAnswerTime(st, x.From, hotline.KindReply)
-	case Escalated:
-		res.At = r.finalAnswerTime(st, x.From, hotline.KindEscalation)
-	}
-	within := int64(x.Within)
-	if within == 0 {
-		within = timeLimitForEvent(x.Is, st.Precedence, terms)
-	}
-	if within == 0 {
-		res.Outcome, res.Why = Missing, "the terms know no time for it, and the script gives none"
-		return res
-	}
-	if from == 0 {
-		// A party cannot be late in answering a statement that it never received. The failed
-		// delivery is judged separately.
-		from = st.At
-		within += terms.NonDelivery.At(st.Precedence)
-		res.Why = "no receipt"
-	}
-	res.Due = from + hotline.Time(within)
-	switch {
-	case res.At == 0 && r.Now < res.Due:
-		res.Outcome = Open
-	case res.At == 0:
-		res.Outcome = Missing
-	case res.At >= res.Due:
-		res.Outcome, res.LateBy = Late, int64(res.At-res.Due)
-	default:
-		res.Outcome = Met
-	}
-	return res
-}
-
-// finalAnswerTime returns the time of a party's first final answer of a kind, in that party's
-// ledger; 0 without an answer.
-func (r *Record) finalAnswerTime(st *Statement, from hotline.Party, kind hotline.Kind) hotline.Time {
-	for i := range r.Statements {
-		a := &r.Statements[i]
-		if a.Kind == kind && a.From == from && !a.Interim && a.Re != nil && *a.Re == st.ID {
-			return a.At
-		}
-	}
-	return 0
-}
-
-// deliveryTimelines returns the delivery timeline of each statement to each addressee, as far as
-// this ledger shows it. Acknowledgements are not listed separately.
-func deliveryTimelines(r *Record) []Way {
-	list := []Way{}
-	for i := range r.Statements {
-		st := &r.Statements[i]
-		for _, to := range st.To {
-			if r.Party != st.From && r.Party != to || st.Kind == hotline.KindAcknowledgement {
-				continue
-			}
-			list = append(list, Way{Step: st.Step, ID: st.ID, Kind: st.Kind, Precedence: st.Precedence,
-				From: st.From, To: to, Tendered: st.At,
-				Received: st.Received[to], Acknowledged: r.finalAnswerTime(st, to, hotline.KindAcknowledgement)})
-		}
-	}
-	slices.SortStableFunc(list, func(a, b Way) int { return cmp.Compare(a.Tendered, b.Tendered) })
-	return list
-}
-
-// End returns the time at which the exercise is over: the latest deadline of any expectation, plus
-// the grace period.
-func (s *Script) End(v *Evaluation) hotline.Time {
-	end := v.T0
-	for i := range v.Results {
-		end = max(end, v.Results[i].Due)
-	}
-	return end + hotline.Time(s.Grace)
-}
-
-// Last returns the time of the script's last step, measured from its first.
-func (s *Script) Last() Millis { return s.Steps[len(s.Steps)-1].At }

@@ -10,17 +10,18 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/desktest"
 )
 
-func exampleDrill(t *testing.T) *Script {
+func exampleDrill(t *testing.T) *exercise.Script {
 	t.Helper()
-	text, err := chain.ReadFile("../../../../ops/deploy/drill.example.toml", MaxFile)
+	text, err := chain.ReadFile("../../../../ops/deploy/drill.example.toml", exercise.MaxFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, err := Read(text)
+	x, err := exercise.Read(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,12 +52,10 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Clock: hotline.Time(clock.Load())}})
 	}))
 	clock.Store(int64(s.Time()))
-	p := newPlayer(Desk{Session: s, Progress: func(string) {}}, x, &announcement{until: s.Time() + 1<<40})
+	p := newPlayer(Desk{Session: s, Progress: func(string) {}}, x)
 	p.consent = func(context.Context) error { return nil }
 	for range 3 {
-		if err := p.readNewStatements(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		p.follow(&exercise.Exercise{Until: s.Time() + 1<<40})
 		if _, over, err := p.playNextStep(t.Context()); err != nil || over {
 			t.Fatalf("%v, over %t", err, over)
 		}
@@ -87,16 +86,15 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		"the window is over":      {until: s.Time(), consent: func(context.Context) error { return nil }, over: true},
 		"the notice is retracted": {until: s.Time() + 1<<40, code: codeConsent},
 	} {
-		p := newPlayer(Desk{Session: s, Progress: func(string) {}}, x, &announcement{until: c.until})
+		p := newPlayer(Desk{Session: s, Progress: func(string) {}}, x)
 		if c.consent != nil {
 			p.consent = c.consent
 		}
 		first := &x.Steps[0]
 		detection := hotline.ID{1}
-		p.in = &hotline.CaseID{Party: "XA", ID: detection}
-		p.known = Record{Party: "XA", Case: *p.in, T0: s.Time() - hotline.Time(x.Last()),
-			Now: s.Time(), Statements: []Statement{
-				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}
+		p.follow(&exercise.Exercise{Until: c.until, Record: exercise.Record{Party: "XA",
+			T0: s.Time() - hotline.Time(x.Last()), Now: s.Time(), Statements: []exercise.Statement{
+				{ID: detection, Script: x.Short(), Step: first.ID, Kind: first.Do.Kind(), From: "XA"}}}})
 		_, over, err := p.playNextStep(t.Context())
 		if f := (*fault.Failure)(nil); over != c.over || (err != nil) != (c.code != "") ||
 			errors.As(err, &f) && f.Code != string(c.code) || len(submitted) > 0 {

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/chain"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
@@ -50,12 +51,12 @@ func unusableScriptError(hint, format string, args ...any) error {
 }
 
 // loadScript reads an exercise script. Its error names the file and each faulty line.
-func loadScript(path string) (*drill.Script, error) {
-	text, err := chain.ReadFile(path, drill.MaxFile)
+func loadScript(path string) (*exercise.Script, error) {
+	text, err := chain.ReadFile(path, exercise.MaxFile)
 	if err != nil {
 		return nil, unusableScriptError("check the name", "%v", err)
 	}
-	s, err := drill.Read(text)
+	s, err := exercise.Read(text)
 	if err != nil {
 		return nil, unusableScriptError("correct the script", "%s: %v", path, err)
 	}
@@ -71,7 +72,7 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 			if local, err := officer.Local(a.Home, a.Clock); err == nil { // anybody may check a script
-				for _, p := range drill.Unfit(local.Convention(), s) {
+				for _, p := range exercise.Unfit(local.Convention(), s) {
 					a.PrintWarning(fault.Refuse(hotline.CodeNoPart, "leave it out of the script",
 						"%s (%s) has no part in alerts, so this exercise cannot be announced", p,
 						local.Convention().Member(p).Type()))
@@ -86,7 +87,7 @@ func newDrillCheckCmd(a *cli.App) *cobra.Command {
 }
 
 // PrintDrillScript prints the timeline of an exercise.
-func PrintDrillScript(a *cli.App, p *terminal.Sheet, s *drill.Script) {
+func PrintDrillScript(a *cli.App, p *terminal.Sheet, s *exercise.Script) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(s.Name),
 		p.Isolate(prose.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
 	for i := range s.Steps {
@@ -107,9 +108,9 @@ func PrintDrillScript(a *cli.App, p *terminal.Sheet, s *drill.Script) {
 }
 
 // describeExpectation describes what a drill script expects, for the evaluation.
-func describeExpectation(x *drill.Expectation) string {
+func describeExpectation(x *exercise.Expectation) string {
 	line := fmt.Sprintf("%s %s by %s", x.Of, x.Is, x.From)
-	if x.Is == drill.Replied || x.Is == drill.Escalated {
+	if x.Is == exercise.Replied || x.Is == exercise.Escalated {
 		line = fmt.Sprintf("%s to be %s by %s", x.Of, x.Is, x.From)
 	}
 	if x.Within > 0 {
@@ -152,7 +153,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 				return fault.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			return SignAndSend(ctx, s, drill.Announcement(s.Convention(), x, begins, urgency))
+			return SignAndSend(ctx, s, exercise.Announcement(s.Convention(), x, begins, urgency))
 		})(cmd, args)
 	}
 	return cmd
@@ -178,7 +179,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
 			d := drill.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
-				d.Confirm = func(ctx context.Context, step *drill.Step, act *officer.Act) (review.Consent, error) {
+				d.Confirm = func(ctx context.Context, step *exercise.Step, act *officer.Act) (review.Consent, error) {
 					p := s.NewPrinter(s.Err)
 					r, err := act.Review(ctx, p.Formatter())
 					if err != nil {
@@ -217,7 +218,7 @@ func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&file, "script", "", "the script by which it is judged; default: the terms")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		var x *drill.Script
+		var x *exercise.Script
 		if file != "" {
 			if x, err = loadScript(file); err != nil {
 				return err
@@ -246,7 +247,7 @@ func newDrillEvaluateCmd(a *cli.App) *cobra.Command {
 }
 
 // showEvaluation prints an evaluation. It returns an error unless every expectation is met.
-func showEvaluation(s *cli.Session, v *drill.Evaluation) error {
+func showEvaluation(s *cli.Session, v *exercise.Evaluation) error {
 	err := s.PrintJSONOrSheet(words.JSONValue(v), func(p *terminal.Sheet) { WriteEvaluation(p, v) })
 	if err == nil && !v.AllMet {
 		err = fault.Refuse(codeNotMet, "read the evaluation, and talk about it with the others",
@@ -256,7 +257,7 @@ func showEvaluation(s *cli.Session, v *drill.Evaluation) error {
 }
 
 // WriteEvaluation prints how an exercise went.
-func WriteEvaluation(p *terminal.Sheet, v *drill.Evaluation) {
+func WriteEvaluation(p *terminal.Sheet, v *exercise.Evaluation) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(strings.TrimSpace(v.Name+" "+v.Script)),
 		p.Isolate("case "+v.Case.String()),
 		p.Isolate("by the ledger of "+string(v.Party)))
@@ -277,10 +278,10 @@ func WriteEvaluation(p *terminal.Sheet, v *drill.Evaluation) {
 		if x.At != 0 {
 			line += ": " + formatMillis(x.At)
 		}
-		if x.Outcome == drill.Late {
+		if x.Outcome == exercise.Late {
 			line += fmt.Sprintf(", late by %s", time.Duration(x.LateBy)*time.Millisecond)
 		}
-		if x.Due != 0 && x.Outcome != drill.Met {
+		if x.Due != 0 && x.Outcome != exercise.Met {
 			line += ", due " + formatMillis(x.Due)
 		}
 		if x.Why != "" {

@@ -1,17 +1,18 @@
-// Package drill plays and judges scripted exercises. Start at [Script]. There are three steps:
+// Package exercise says what an exercise asks of each party, and what was done. It asks no node:
+// cases.Reader fills an [Exercise] from the log.
 //
-//  1. [Read] parses the script that the parties agreed on (script*.go).
-//  2. [Play] plays one officer's steps, and [EvaluateLog] collects the exercise's statements from
-//     the log (play*.go). Only this step signs or sends anything.
-//  3. [Evaluate] checks a [Record] of one party's ledger for whether the expected events happened
-//     in time (evaluate.go).
-package drill
+//	script*.go   a [Script] is the scenario that the parties agreed on; [Read] parses one
+//	builtin.go   the scenarios that every desk has; store.go keeps the others
+//	exercise.go  an [Exercise] is a script that was announced; mark.go has the lines that tie a
+//	             statement to it
+//	record.go    a [Record] holds its statements, and [Record.Match] finds the one of each step
+//	inject.go    which injects our officers see
+//	evaluate.go  [Evaluate] says whether the expected events happened in time
+package exercise
 
 import (
 	"crypto/sha256"
-	"encoding/hex"
 	"slices"
-	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -28,6 +29,7 @@ const (
 	maxLength = Millis(30 * 24 * 3600_000)
 	// size limit of the scenario in bytes; it must fit the announcement
 	maxScenario = 4 << 10
+	maxLog      = 16 << 10 // size limit of an inject's log, in bytes
 )
 
 // Millis is a duration in milliseconds.
@@ -38,7 +40,7 @@ func (m Millis) String() string { return (time.Duration(m) * time.Millisecond).S
 // Action is what an officer does at a step.
 type Action string
 
-// The actions of a drill step. Each except Silence sends one statement.
+// The actions of a drill step. Each except Silence and Inject sends one statement.
 const (
 	Detect      Action = "detect"
 	Assess      Action = "assess"
@@ -51,32 +53,36 @@ const (
 	Text        Action = "text"
 	Acknowledge Action = "acknowledge"
 	Silence     Action = "silence" // no officer answers, so the page must escalate
+	Confirm     Action = "confirm" // the victim says that the traffic has ended
+	Inject      Action = "inject"  // the party's officers are shown a text, and perhaps a log
 )
 
-// actions gives, for each action, the kind of its statement, the steps it may refer to, and whether
-// it is reserved for the lead party.
+// actions gives, for each action, the kind of its statement and the steps it may refer to.
 var actions = map[Action]struct {
 	kind hotline.Kind
 	// of lists the actions of the earlier steps that a step with this action may refer to. Nil
 	// allows any statement that was sent to the acting party.
-	of    []Action
-	leads bool
-	words bool // whether a step with this action must give a text
+	of []Action
+	// opens is set if a step may refer to nothing, or to an inject of its party.
+	opens bool
+	words bool // whether a program needs a text to play the step
 }{
 	Detect:      {hotline.KindDetection, []Action{}, true, true},
-	Assess:      {hotline.KindAssessment, []Action{Detect}, true, false},
+	Assess:      {hotline.KindAssessment, []Action{Detect}, false, false},
 	Alert:       {hotline.KindAlert, []Action{Assess}, true, true},
-	Supplement:  {hotline.KindSupplement, []Action{Alert, Supplement, Progress}, true, true},
-	Progress:    {hotline.KindProgress, []Action{Alert, Supplement, Progress}, true, true},
-	Final:       {hotline.KindFinal, []Action{Alert, Supplement, Progress}, true, true},
-	Inquiry:     {hotline.KindInquiry, nil, false, true},
+	Supplement:  {hotline.KindSupplement, []Action{Alert, Supplement, Progress}, false, true},
+	Progress:    {hotline.KindProgress, []Action{Alert, Supplement, Progress}, false, true},
+	Final:       {hotline.KindFinal, []Action{Alert, Supplement, Progress}, false, true},
+	Inquiry:     {hotline.KindInquiry, nil, true, true},
 	Reply:       {hotline.KindReply, []Action{Inquiry}, false, true},
-	Text:        {hotline.KindText, nil, false, true},
+	Text:        {hotline.KindText, nil, true, true},
 	Acknowledge: {hotline.KindAcknowledgement, nil, false, false},
+	Confirm:     {hotline.KindInformation, nil, false, false},
 	Silence:     {0, nil, false, false},
+	Inject:      {0, nil, true, true},
 }
 
-// Kind returns the kind of the action's statement; 0 for silence.
+// Kind returns the kind of the action's statement; 0 for silence and an inject.
 func (a Action) Kind() hotline.Kind { return actions[a].kind }
 
 // mustBeAcknowledged reports whether the action's statement must be acknowledged.
@@ -88,13 +94,18 @@ func (a Action) mustBeAcknowledged() bool {
 // Step is one line of the timeline: an officer's act, and its time.
 type Step struct {
 	ID    string        `json:"id"`
-	At    Millis        `json:"at_ms"` // time of the step after T0, the first step's detection
+	At    Millis        `json:"at_ms"` // time of the step after T0; see [Record.T0]
 	Party hotline.Party `json:"party"`
 	Do    Action        `json:"do"`
 	// Of is the ID of an earlier step, whose statement this step's statement refers to.
 	Of         string             `json:"of,omitempty"`
 	Text       string             `json:"text,omitempty"`
 	Precedence hotline.Precedence `json:"precedence"`
+	// To narrows the addressees of a statement that opens an exchange; see [Script.To].
+	To  []hotline.Party `json:"to,omitempty"`
+	Log string          `json:"log,omitempty"` // of an inject: what the officer is to paste
+	// ByHand is set for a statement that officers write at their desks. No program plays it.
+	ByHand bool `json:"by_hand,omitempty"`
 }
 
 // Event names a step in the life of a statement that an expectation of the script waits for.
@@ -103,7 +114,7 @@ type Event string
 // The milestones of a statement that a script can expect. Each comment says when the clock for that
 // milestone starts.
 const (
-	Tendered Event = "tendered" // the statement is tendered; timed from T0
+	Tendered Event = "tendered" // the statement is tendered; timed from its inject, or else T0
 	Received Event = "received" // the statement is received; timed from its tender
 	// the statement is acknowledged; timed from receipt, in the receiver's ledger
 	Acknowledged Event = "acknowledged"
@@ -137,7 +148,7 @@ type Script struct {
 	Name     string
 	Language string
 	Scenario string
-	Lead     hotline.Party   // the party that announces the exercise and opens its case
+	Lead     hotline.Party   // the party that announces the exercise
 	With     []hotline.Party // all other parties, sorted
 	Lasts    Millis          // announced duration of the exercise
 	// Grace is how long the exercise waits for late events after its last deadline.
@@ -147,7 +158,18 @@ type Script struct {
 	Expect []Expectation
 	Pass   Pass
 	Digest [32]byte // SHA-256 of the file, to which the other parties consent
+	// Version is that of a built-in scenario, and otherwise 0. The texts of a built-in scenario are
+	// keys of the codebook, so read them with [Script.Say].
+	Version int
 }
+
+// HasInjects reports whether the script is for officers at their desks.
+func (s *Script) HasInjects() bool {
+	return slices.ContainsFunc(s.Steps, func(x Step) bool { return x.Do == Inject })
+}
+
+// Last returns the time of the script's last step, measured from its first.
+func (s *Script) Last() Millis { return s.Steps[len(s.Steps)-1].At }
 
 // Parties returns all parties of the exercise.
 func (s *Script) Parties() []hotline.Party { return append([]hotline.Party{s.Lead}, s.With...) }
@@ -155,7 +177,7 @@ func (s *Script) Parties() []hotline.Party { return append([]hotline.Party{s.Lea
 // Step finds a step by its id.
 func (s *Script) Step(id string) *Step {
 	i := slices.IndexFunc(s.Steps, func(x Step) bool { return x.ID == id })
-	if i < 0 {
+	if i < 0 || id == "" {
 		return nil
 	}
 	return &s.Steps[i]
@@ -164,14 +186,32 @@ func (s *Script) Step(id string) *Step {
 // To lists the addressees of a step's statement.
 func (s *Script) To(x *Step) []hotline.Party {
 	switch of := s.Step(x.Of); {
-	case of == nil || x.Do == Assess || x.Do == Silence:
+	case x.Do.Kind() == 0 || !x.Do.Kind().Rules().Delivered:
 		return nil
-	case x.Do == Acknowledge || x.Do == Reply:
+	case x.To != nil:
+		return x.To
+	case of != nil && (x.Do == Acknowledge || x.Do == Reply || x.Do == Confirm):
 		return []hotline.Party{of.Party}
+	case of != nil && of.Party == x.Party && s.To(of) != nil:
+		return s.To(of)
 	case x.Party == s.Lead:
 		return s.With
 	}
 	return []hotline.Party{s.Lead}
+}
+
+// Notified lists the parties that an assessment names: those whom its alerts go to, or else all
+// that an alert could go to.
+func (s *Script) Notified(assessment *Step) (list []hotline.Party) {
+	for i := range s.Steps {
+		if x := &s.Steps[i]; x.Do == Alert && x.Of == assessment.ID {
+			list = append(list, s.To(x)...)
+		}
+	}
+	if list == nil {
+		return s.To(&Step{Party: assessment.Party, Do: Alert})
+	}
+	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
 
 // file is the TOML structure of a script.
@@ -201,13 +241,15 @@ type factsFile struct {
 }
 
 type stepFile struct {
-	ID         string `toml:"id"`
-	At         string `toml:"at"`
-	Party      string `toml:"party"`
-	Do         string `toml:"do"`
-	Of         string `toml:"of"`
-	Text       string `toml:"text"`
-	Precedence string `toml:"precedence"`
+	ID         string   `toml:"id"`
+	At         string   `toml:"at"`
+	Party      string   `toml:"party"`
+	Do         string   `toml:"do"`
+	Of         string   `toml:"of"`
+	Text       string   `toml:"text"`
+	To         []string `toml:"to"`
+	Log        string   `toml:"log"`
+	Precedence string   `toml:"precedence"`
 }
 
 type expectationFile struct {
@@ -245,42 +287,8 @@ func Read(text []byte) (*Script, error) {
 		r.Fault("pass.missing", "missing is not negative")
 	}
 	r.out.Digest = sha256.Sum256(text)
-	return r.out, r.Err()
-}
-
-// marker matches the "[drill …]" mark that ends every exercise text and names its script and step.
-var marker = lazy.Regexp(`\[drill ([0-9a-f]{12})/([a-z][a-z0-9-]{0,15})\]$`)
-
-// Mark returns a statement's text with the mark of script and step at its end.
-func (s *Script) Mark(text, step string) string {
-	return strings.TrimSpace(text + " [drill " + s.Short() + "/" + step + "]")
-}
-
-// Short returns the prefix of the script's digest that appears in the "[drill …]" mark of its
-// statements.
-func (s *Script) Short() string { return hex.EncodeToString(s.Digest[:6]) }
-
-// ReadMark returns script and step from the mark at the end of a text; ok is false without a mark.
-func ReadMark(text string) (script, step string, ok bool) {
-	m := marker().FindStringSubmatch(text)
-	if m == nil {
-		return "", "", false
+	if err := r.Err(); err != nil {
+		return nil, err
 	}
-	return m[1], m[2], true
-}
-
-// announced is the label that precedes the script's digest in the announcement of an exercise.
-const announced = "Script, SHA-256: "
-
-// Announce returns the text that announces the exercise to the other parties: its name, lead and
-// scenario, and the script's digest.
-func (s *Script) Announce() string {
-	return "Exercise " + s.Name + ", led by " + string(s.Lead) +
-		". Every statement of it bears the status EXERCISE.\n\n" +
-		strings.TrimSpace(s.Scenario) + "\n\n" + announced + hex.EncodeToString(s.Digest[:])
-}
-
-// Announces reports whether statementText is the announcement of this script.
-func (s *Script) Announces(statementText string) (isAnnouncement bool) {
-	return strings.HasSuffix(statementText, "\n"+announced+hex.EncodeToString(s.Digest[:]))
+	return r.out, nil
 }

@@ -1,4 +1,4 @@
-package drill
+package exercise
 
 import (
 	"fmt"
@@ -109,16 +109,24 @@ func (r *scriptReader) parseScenarioFacts() {
 
 func (r *scriptReader) parseSteps() {
 	usual := r.parsePrecedence("precedence", r.in.Precedence, hotline.Immediate)
+	if n := len(r.in.Steps); n == 0 || n > maxSteps {
+		r.Fault(fmt.Sprintf("step[%d]", maxSteps), "a script has 1 to %d steps", maxSteps)
+		return
+	}
+	hasInjects := slices.ContainsFunc(r.in.Steps, func(x stepFile) bool { return Action(x.Do) == Inject })
 	for i := range r.in.Steps {
 		in, path := &r.in.Steps[i], fmt.Sprintf("step[%d]", i)
 		x := Step{ID: in.ID, Party: hotline.Party(strict.Party(in.Party)), Do: Action(in.Do), Of: in.Of, Text: in.Text,
 			At:         r.parseDuration(path+".at", in.At, -1),
 			Precedence: r.parsePrecedence(path+".precedence", in.Precedence, usual)}
+		x.Log = in.Log
+		x.ByHand = x.Do == Confirm || hasInjects && x.Do.Kind() != 0 && strings.TrimSpace(x.Text) == ""
+		for _, p := range in.To {
+			x.To = append(x.To, hotline.Party(strict.Party(p)))
+		}
+		x.To = slices.Compact(slices.Sorted(slices.Values(x.To)))
 		r.checkStep(path, i, &x)
 		r.out.Steps = append(r.out.Steps, x)
-	}
-	if n := len(r.in.Steps); n == 0 || n > maxSteps {
-		r.Fault("step", "a script has 1 to %d steps", maxSteps)
 	}
 }
 
@@ -139,11 +147,10 @@ func (r *scriptReader) checkStep(path string, i int, x *Step) {
 	if !slices.Contains(r.out.Parties(), x.Party) {
 		r.Fault(path+".party", "%q takes no part", x.Party)
 	}
+	isDetection := func(earlier Step) bool { return earlier.Do == Detect }
 	switch {
-	case known.leads && x.Party != r.out.Lead:
-		r.Fault(path+".party", "only %s, which leads, can %s", r.out.Lead, x.Do)
-	case (i == 0) != (x.Do == Detect):
-		r.Fault(path+".do", "an exercise begins with one detect, and has no other")
+	case x.Do == Detect && slices.ContainsFunc(r.out.Steps, isDetection):
+		r.Fault(path+".do", "an exercise with a detect has no other")
 	case i == 0 && x.At != 0:
 		r.Fault(path+".at", "the first step is at 0s: all other times are counted from it")
 	case i > 0 && x.At < r.out.Steps[i-1].At:
@@ -151,25 +158,45 @@ func (r *scriptReader) checkStep(path string, i int, x *Step) {
 	case x.At > r.out.Lasts:
 		r.Fault(path+".at", "the exercise is over by then")
 	}
-	if known.words && strings.TrimSpace(x.Text) == "" {
+	if known.words && !x.ByHand && strings.TrimSpace(x.Text) == "" {
 		r.Fault(path, "%s needs a text", x.Do)
 	}
 	if len(x.Text) > hotline.MaxText/2 || x.Do == Alert && len(strings.Fields(x.Text)) > hotline.MaxAlertWords-2 ||
 		x.Do == Inquiry && len(x.Text) > 1900 {
 		r.Fault(path+".text", "the text is too long for %s", x.Do)
 	}
+	switch {
+	case x.Log != "" && x.Do != Inject:
+		r.Fault(path+".log", "only an inject has a log")
+	case len(x.Log) > maxLog:
+		r.Fault(path+".log", "a log has at most %d bytes", maxLog)
+	}
+	r.checkAddressees(path, x)
 	r.checkStepReference(path, x)
+}
+
+func (r *scriptReader) checkAddressees(path string, x *Step) {
+	if x.To != nil && x.Do != Alert && x.Do != Inquiry && x.Do != Text {
+		r.Fault(path+".to", "only alert, inquiry and text name their addressees")
+	}
+	for _, p := range x.To {
+		if p == x.Party || !slices.Contains(r.out.Parties(), p) {
+			r.Fault(path+".to", "%q is none of the other parties", p)
+		}
+	}
 }
 
 // checkStepReference checks the reference of a step to another step.
 func (r *scriptReader) checkStepReference(path string, x *Step) {
-	if x.Do == Detect {
-		if x.Of != "" {
-			r.Fault(path+".of", "a detection refers to nothing")
-		}
+	of := r.out.Step(x.Of)
+	if x.Of == "" && actions[x.Do].opens || of != nil && of.Do == Inject {
+		r.checkOpeningStep(path, x, of)
 		return
 	}
-	of := r.out.Step(x.Of)
+	if x.Do == Detect {
+		r.Fault(path+".of", "a detection refers to nothing, or to an inject")
+		return
+	}
 	if of == nil {
 		r.Fault(path+".of", "of %q is no step before this one", x.Of)
 		return
@@ -178,6 +205,10 @@ func (r *scriptReader) checkStepReference(path string, x *Step) {
 	switch {
 	case allowed != nil && !slices.Contains(allowed, of.Do):
 		r.Fault(path+".of", "%s refers to %s, and %s is %s", x.Do, joinNames(allowed), of.ID, of.Do)
+	case allowed != nil && x.Do != Reply && x.Party != of.Party:
+		r.Fault(path+".party", "only %s, which has made %s, can %s", of.Party, of.ID, x.Do)
+	case x.Do == Confirm && x.Party == of.Party:
+		r.Fault(path+".of", "confirm refers to the other party's statement that reports the end")
 	case x.Do == Reply && !slices.Contains(r.out.To(of), x.Party), allowed == nil && of.Party != x.Party &&
 		!slices.Contains(r.out.To(of), x.Party):
 		r.Fault(path+".of", "%s is not sent to %s", of.ID, x.Party)
@@ -185,6 +216,18 @@ func (r *scriptReader) checkStepReference(path string, x *Step) {
 		r.Fault(path+".of", "%s of step %s, which sends nothing to another party", x.Do, of.ID)
 	case (x.Do == Acknowledge || x.Do == Silence) && (of.Party == x.Party || !of.Do.mustBeAcknowledged()):
 		r.Fault(path+".of", "%s owes no acknowledgement of %s", x.Party, of.ID)
+	}
+}
+
+// checkOpeningStep checks a step that refers to an inject, or to nothing if inject is nil.
+func (r *scriptReader) checkOpeningStep(path string, x, inject *Step) {
+	switch {
+	case inject != nil && (!actions[x.Do].opens || x.Do == Inject):
+		r.Fault(path+".of", "%s refers to a statement, and %s is an inject", x.Do, inject.ID)
+	case inject != nil && inject.Party != x.Party:
+		r.Fault(path+".of", "the inject %s is for %s", inject.ID, inject.Party)
+	case x.Do == Alert && !x.ByHand:
+		r.Fault(path+".of", "an alert with a text refers to assess; after an inject, leave the text to the officers")
 	}
 }
 

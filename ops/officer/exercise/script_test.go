@@ -1,4 +1,4 @@
-package drill_test
+package exercise_test
 
 import (
 	"errors"
@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/input/strict"
+	"example.org/hotline/ops/officer/exercise"
 )
 
-const example = "../../../../ops/deploy/drill.example.toml"
+const example = "../../deploy/drill.example.toml"
 
 func readExample(t testing.TB) string {
 	t.Helper()
@@ -27,7 +27,7 @@ func readExample(t testing.TB) string {
 
 // TestExampleIsAScript: the shipped example agrees with its own comments.
 func TestExampleIsAScript(t *testing.T) {
-	s, err := drill.Read([]byte(readExample(t)))
+	s, err := exercise.Read([]byte(readExample(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,12 +51,12 @@ func TestMarksThatAreLeftOutAskForEverything(t *testing.T) {
 	good := readExample(t)
 	for _, c := range []struct {
 		old  string
-		want drill.Pass
+		want exercise.Pass
 	}{
-		{"on_time = 80", drill.Pass{OnTime: 100}},
-		{"missing = 0", drill.Pass{OnTime: 80}},
+		{"on_time = 80", exercise.Pass{OnTime: 100}},
+		{"missing = 0", exercise.Pass{OnTime: 80}},
 	} {
-		s, err := drill.Read([]byte(strings.Replace(good, c.old, "", 1)))
+		s, err := exercise.Read([]byte(strings.Replace(good, c.old, "", 1)))
 		if err != nil || s.Pass != c.want {
 			t.Errorf("without %s what suffices is %+v, %v, want %+v", c.old, s.Pass, err, c.want)
 		}
@@ -83,7 +83,9 @@ func TestScriptsAreStrict(t *testing.T) {
 		{`do = "assess"`, `do = "detect"`, "has no other"},
 		{`of = "d1"`, `of = "d9"`, `of "d9" is no step before this one`},
 		{`of = "a1"`, `of = "d1"`, "alert refers to assess, and d1 is detect"},
-		{`do = "inquiry"`, `do = "supplement"`, "only XA, which leads, can supplement"},
+		{`party = "XB"
+do = "inquiry"`, `party = "XB"
+do = "supplement"`, "only XA, which has made w1, can supplement"},
 		{`text = "EXERCISE. Which firmware do the hosts write, and since when?"`, `text = ""`, "inquiry needs a text"},
 		{`is = "received"`, `is = "read"`, `"read" is none of`},
 		{`is = "received"`, `is = "replied"`, "no party owes that"},
@@ -92,7 +94,7 @@ func TestScriptsAreStrict(t *testing.T) {
 		if strings.Count(good, c.old) == 0 {
 			t.Fatalf("the example holds no %s", c.old)
 		}
-		_, err := drill.Read([]byte(strings.Replace(good, c.old, c.now, 1)))
+		_, err := exercise.Read([]byte(strings.Replace(good, c.old, c.now, 1)))
 		var faults strict.Faults
 		if !errors.As(err, &faults) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.now, err, c.want)
@@ -109,53 +111,58 @@ func TestScriptsAreStrict(t *testing.T) {
 
 // Promise: the mark in a statement's text leads to the script and the step. Similar text does not.
 func TestMarksAreFound(t *testing.T) {
-	s, err := drill.Read([]byte(readExample(t)))
+	s, err := exercise.Read([]byte(readExample(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, x := range s.Steps {
-		script, step, ok := drill.ReadMark(s.Mark(x.Text, x.ID))
+		script, step, ok := exercise.ReadMark(s.Mark(x.Text, x.ID))
 		if !ok || script != s.Short() || step != x.ID {
 			t.Errorf("%s: %s %s %v", x.ID, script, step, ok)
 		}
 	}
 	for _, text := range []string{"", "[drill 0123456789ab]", "[drill 0123456789ab/w1] and more", "[drill 0123456789AB/w1]"} {
-		if _, _, ok := drill.ReadMark(text); ok {
+		if _, _, ok := exercise.ReadMark(text); ok {
 			t.Errorf("%q bears a mark", text)
 		}
 	}
-	if !s.Announces(s.Announce()) || s.Announces(s.Announce()+".") {
+	if !announces(s, s.Announce()) || announces(s, s.Announce()+".") {
 		t.Error("the announcement is not of its script alone")
 	}
-	other, err := drill.Read([]byte(readExample(t) + " "))
+	other, err := exercise.Read([]byte(readExample(t) + " "))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if other.Announces(s.Announce()) || other.Short() == s.Short() {
+	if announces(other, s.Announce()) || other.Short() == s.Short() {
 		t.Error("another file is the same exercise")
 	}
+}
+
+func announces(s *exercise.Script, text string) bool {
+	digest, ok := exercise.AnnouncedDigest(text)
+	return ok && digest == s.Digest
 }
 
 const t0 = hotline.Time(1_767_225_600_000)
 
 // ledgerOf returns a record of XA in which every step of the example happened in time, except that
 // XB did not answer s1.
-func ledgerOf(s *drill.Script) *drill.Record {
+func ledgerOf(s *exercise.Script) *exercise.Record {
 	id := func(step string) hotline.ID { return hotline.ID{step[0], step[1]} }
-	add := func(r *drill.Record, step string, re *hotline.ID) {
+	add := func(r *exercise.Record, step string, re *hotline.ID) {
 		x := s.Step(step)
 		at := t0 + hotline.Time(x.At) + 10
-		st := drill.Statement{ID: id(step), Script: s.Short(), Step: step, Kind: x.Do.Kind(), From: x.Party, To: s.To(x), Re: re,
+		st := exercise.Statement{ID: id(step), Script: s.Short(), Step: step, Kind: x.Do.Kind(), From: x.Party, To: s.To(x), Re: re,
 			Precedence: x.Precedence, At: at, Received: map[hotline.Party]hotline.Time{}}
 		for _, to := range st.To {
 			st.Received[to] = at + 100
 		}
 		r.Statements = append(r.Statements, st)
 	}
-	r := &drill.Record{Party: "XA", Case: hotline.CaseID{Party: "XA", ID: id("d1")}, T0: t0,
+	r := &exercise.Record{Party: "XA", Case: hotline.CaseID{Party: "XA", ID: id("d1")}, T0: t0,
 		Adopted: t0 + 10, Assessed: t0 + 300_010, Now: t0 + 2*3600_000}
 	for _, x := range s.Steps {
-		if x.Do == drill.Silence {
+		if x.Do == exercise.Silence {
 			continue
 		}
 		var re *hotline.ID
@@ -167,60 +174,60 @@ func ledgerOf(s *drill.Script) *drill.Record {
 	}
 	s1 := id("s1")
 	r.Statements = append(r.Statements,
-		drill.Statement{ID: hotline.ID{9}, Kind: hotline.KindEscalation, From: "XB", To: []hotline.Party{"XA"}, Re: &s1,
+		exercise.Statement{ID: hotline.ID{9}, Kind: hotline.KindEscalation, From: "XB", To: []hotline.Party{"XA"}, Re: &s1,
 			Precedence: hotline.Flash, At: t0 + 4300_000, Received: map[hotline.Party]hotline.Time{"XA": t0 + 4300_100}})
 	return r
 }
 
 // TestEvaluationFollowsTheLedger: each outcome follows from the times in the ledger alone.
 func TestEvaluationFollowsTheLedger(t *testing.T) {
-	s, err := drill.Read([]byte(readExample(t)))
+	s, err := exercise.Read([]byte(readExample(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	terms, _ := hotline.Profile("crisis")
-	find := func(r *drill.Record, step string) *drill.Statement {
-		i := slices.IndexFunc(r.Statements, func(st drill.Statement) bool { return st.Step == step })
+	find := func(r *exercise.Record, step string) *exercise.Statement {
+		i := slices.IndexFunc(r.Statements, func(st exercise.Statement) bool { return st.Step == step })
 		return &r.Statements[i]
 	}
-	drop := func(r *drill.Record, step string) {
-		r.Statements = slices.DeleteFunc(r.Statements, func(st drill.Statement) bool { return st.Step == step })
+	drop := func(r *exercise.Record, step string) {
+		r.Statements = slices.DeleteFunc(r.Statements, func(st exercise.Statement) bool { return st.Step == step })
 	}
 	for _, c := range []struct {
 		name   string
-		change func(r *drill.Record)
+		change func(r *exercise.Record)
 		want   string // outcomes in the order of the script
 		passed bool
 	}{
-		{"all in time", func(*drill.Record) {}, "[met met met met met met]", true},
-		{"acknowledged at the last moment", func(r *drill.Record) {
+		{"all in time", func(*exercise.Record) {}, "[met met met met met met]", true},
+		{"acknowledged at the last moment", func(r *exercise.Record) {
 			find(r, "k1").At = find(r, "w1").Received["XB"] + 599_999
 		}, "[met met met met met met]", true},
-		{"acknowledged when the time is over", func(r *drill.Record) {
+		{"acknowledged when the time is over", func(r *exercise.Record) {
 			find(r, "k1").At = find(r, "w1").Received["XB"] + 600_000
 		}, "[met met late met met met]", true},
-		{"acknowledged by hand", func(r *drill.Record) {
+		{"acknowledged by hand", func(r *exercise.Record) {
 			find(r, "k1").Script, find(r, "k1").Step = "", ""
 		}, "[met met met met met met]", true},
-		{"another exercise's mark", func(r *drill.Record) { find(r, "w1").Script = "000000000000" },
+		{"another exercise's mark", func(r *exercise.Record) { find(r, "w1").Script = "000000000000" },
 			"[missing missing missing met met met]", false},
-		{"never acknowledged", func(r *drill.Record) { drop(r, "k1") }, "[met met missing met met met]", false},
-		{"not yet acknowledged", func(r *drill.Record) {
+		{"never acknowledged", func(r *exercise.Record) { drop(r, "k1") }, "[met met missing met met met]", false},
+		{"not yet acknowledged", func(r *exercise.Record) {
 			drop(r, "k1")
 			r.Now = find(r, "w1").Received["XB"] + 1000
 		}, "[met met open met met met]", false},
-		{"other precedence", func(r *drill.Record) { find(r, "w1").Precedence = hotline.Routine },
+		{"other precedence", func(r *exercise.Record) { find(r, "w1").Precedence = hotline.Routine },
 			"[missing met missing met met met]", false},
-		{"an interim reply is no answer", func(r *drill.Record) { find(r, "r1").Interim = true }, "[met met met met missing met]", false},
-		{"never inquired", func(r *drill.Record) { drop(r, "q1") }, "[met met met missing missing met]", false},
-		{"seen from XB", func(r *drill.Record) { r.Party = "XB" }, "[unseen met met met met met]", true},
-		{"seen from a third", func(r *drill.Record) { r.Party = "XC" }, "[unseen unseen unseen unseen unseen unseen]", false},
-		{"no receipt", func(r *drill.Record) { clear(find(r, "w1").Received); drop(r, "k1") }, "[met missing missing met met met]", false},
+		{"an interim reply is no answer", func(r *exercise.Record) { find(r, "r1").Interim = true }, "[met met met met missing met]", false},
+		{"never inquired", func(r *exercise.Record) { drop(r, "q1") }, "[met met met missing missing met]", false},
+		{"seen from XB", func(r *exercise.Record) { r.Party = "XB" }, "[unseen met met met met met]", true},
+		{"seen from a third", func(r *exercise.Record) { r.Party = "XC" }, "[unseen unseen unseen unseen unseen unseen]", false},
+		{"no receipt", func(r *exercise.Record) { clear(find(r, "w1").Received); drop(r, "k1") }, "[met missing missing met met met]", false},
 	} {
 		r := ledgerOf(s)
 		c.change(r)
-		v := drill.Evaluate(s, r, &terms)
-		var got []drill.Outcome
+		v := exercise.Evaluate(s, r, &terms)
+		var got []exercise.Outcome
 		for _, x := range v.Results {
 			got = append(got, x.Outcome)
 		}
@@ -234,14 +241,14 @@ func TestEvaluationFollowsTheLedger(t *testing.T) {
 // Promise: without a script every sent statement must be received and acknowledged, and every
 // inquiry answered.
 func TestWithoutAScriptTheTermsJudge(t *testing.T) {
-	s, err := drill.Read([]byte(readExample(t)))
+	s, err := exercise.Read([]byte(readExample(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	terms, _ := hotline.Profile("crisis")
-	v := drill.Evaluate(nil, ledgerOf(s), &terms)
-	missing := slices.DeleteFunc(slices.Clone(v.Results), func(r drill.Result) bool { return r.Outcome == drill.Met })
-	if len(v.Results) != 9 || len(missing) != 1 || missing[0].Is != drill.Acknowledged ||
+	v := exercise.Evaluate(nil, ledgerOf(s), &terms)
+	missing := slices.DeleteFunc(slices.Clone(v.Results), func(r exercise.Result) bool { return r.Outcome == exercise.Met })
+	if len(v.Results) != 9 || len(missing) != 1 || missing[0].Is != exercise.Acknowledged ||
 		!strings.HasPrefix(missing[0].Of, "supplement ") || v.AllMet {
 		t.Errorf("%+v", v)
 	}
@@ -252,7 +259,7 @@ func FuzzScript(f *testing.F) {
 	f.Add(readExample(f))
 	f.Add("[[step]]\ndo = \"acknowledge\"\nof = \"x\"\n[[expect]]\nof = \"x\"\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := drill.Read([]byte(text))
+		s, err := exercise.Read([]byte(text))
 		if err != nil {
 			faults, ok := err.(strict.Faults)
 			if !ok || len(faults) == 0 || faults[0].Line < 1 {
@@ -260,19 +267,19 @@ func FuzzScript(f *testing.F) {
 			}
 			return
 		}
-		drill.Evaluate(s, &drill.Record{Party: s.Lead, T0: t0, Now: t0}, &hotline.Terms{})
+		exercise.Evaluate(s, &exercise.Record{Party: s.Lead, T0: t0, Now: t0}, &hotline.Terms{})
 	})
 }
 
 // Promise: keys, tables, codes and precedences of a script may be written in any letter case.
 func TestScriptReadsInAnyLetterCase(t *testing.T) {
 	good := readExample(t)
-	want, err := drill.Read([]byte(good))
+	want, err := exercise.Read([]byte(good))
 	if err != nil {
 		t.Fatal(err)
 	}
 	other := strings.NewReplacer("on_time =", "On_time =", "[pass]", "[Pass]", `"XA"`, `"xa"`, `"XB"`, `"xb"`, `"FLASH"`, `"flash"`).Replace(good)
-	got, err := drill.Read([]byte(other))
+	got, err := exercise.Read([]byte(other))
 	if err != nil {
 		t.Fatal(err)
 	}
