@@ -36,6 +36,14 @@ type Result struct {
 	By    string       `json:"by,omitempty"`
 }
 
+// Took returns how long the event took, or 0 if it has not happened.
+func (r *Result) Took() hotline.Time {
+	if r.Since == 0 {
+		return 0
+	}
+	return max(0, r.At-r.Since)
+}
+
 // Way holds the times at which one statement was tendered to one addressee, received and
 // acknowledged.
 type Way struct {

@@ -35,6 +35,8 @@ type ShownInject struct {
 	Case *hotline.CaseID // of the statement that the inject has waited for, or nil
 	// IsDone is set once our party has sent what the script has after the inject.
 	IsDone bool
+	// DoneWith is the last of those statements, or nil.
+	DoneWith *Statement
 }
 
 // Pasted returns the inject's log, with the time at which it appeared in place of "{time}".
@@ -71,6 +73,8 @@ func (x *ShownInject) addProgress(later []Step, found Matches) {
 		isReferredTo = isReferredTo || later[i].Of == x.ID
 		if later[i].Of == x.ID && found[later[i].ID] == nil {
 			x.Asks = append(x.Asks, &later[i])
+		} else if later[i].Of == x.ID {
+			x.DoneWith = found[later[i].ID]
 		}
 	}
 	if isReferredTo {
@@ -80,5 +84,8 @@ func (x *ShownInject) addProgress(later []Step, found Matches) {
 	next := slices.IndexFunc(later, func(y Step) bool {
 		return y.Party == x.Party && y.Do.Kind() != 0 && y.Do != Acknowledge
 	})
-	x.IsDone = next >= 0 && found[later[next].ID] != nil
+	if next >= 0 {
+		x.DoneWith = found[later[next].ID]
+	}
+	x.IsDone = x.DoneWith != nil
 }

@@ -93,6 +93,8 @@ type Figures struct {
 	// ByOfficer holds what each of our officers has signed. Only an authority gets it.
 	ByOfficer []Group `json:"by_officer,omitzero"`
 
+	Exercise *AfterAction `json:"exercise,omitempty"`
+
 	IsPartial bool `json:"partial,omitempty"` // the desk reached a limit, and did not read all
 	isStale   bool
 	zone      *time.Location // tells day from night

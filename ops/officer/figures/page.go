@@ -83,6 +83,9 @@ func NewPage(f *Figures, b *codebook.Book) *Page {
 
 	states, officers := w.byState(), w.byOfficer()
 	p.Tables = []*Table{w.totals("ours", ours), w.totals("theirs", theirs), w.chart(), w.byUrgency(), states, officers}
+	if f.Exercise != nil {
+		w.addExercise(p)
+	}
 	p.Tables = slices.DeleteFunc(p.Tables, func(t *Table) bool { return t.Lines == nil })
 	return p
 }

@@ -276,7 +276,10 @@ func WriteEvaluation(p *terminal.Sheet, v *exercise.Evaluation) {
 		x := &v.Results[i]
 		line := fmt.Sprintf("  %-8s %s", strings.ToUpper(string(x.Outcome)), describeExpectation(&x.Expectation))
 		if x.At != 0 {
-			line += ": " + formatMillis(x.At)
+			line += fmt.Sprintf(": %s, after %s", formatMillis(x.At), exercise.Millis(x.Took()))
+		}
+		if x.By != "" {
+			line += ", signed by " + x.By
 		}
 		if x.Outcome == exercise.Late {
 			line += fmt.Sprintf(", late by %s", time.Duration(x.LateBy)*time.Millisecond)

@@ -13,6 +13,7 @@ import (
 // figuresFlags are the options of hotline figures.
 type figuresFlags struct {
 	month, from, to string
+	exercise        string
 	html, csv       bool
 }
 
@@ -25,16 +26,20 @@ func newFiguresCmd(a *cli.App) *cobra.Command {
 			"A wait counts in the period in which it began. One that is still open counts with its length so far.\n" +
 			"Exercises and tests never count in a period. Days begin at 00:00 UTC; night is 20:00 to 08:00 on this machine.",
 		Example: "  hotline figures\n  hotline figures --month 2026-12 --html > december.html\n" +
-			"  hotline figures --from 2026-10-01 --to 2026-12-31 --csv > quarter.csv",
+			"  hotline figures --from 2026-10-01 --to 2026-12-31 --csv > quarter.csv\n  hotline figures --exercise 3fa9c2d1",
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&o.month, "month", "", "the month, as 2026-12")
 	flags.StringVar(&o.from, "from", "", "the first day, as 2026-12-01")
 	flags.StringVar(&o.to, "to", "", "the last day, which counts too (default with --from: today)")
+	flags.StringVar(&o.exercise, "exercise", "", "report on the exercise whose announcement has this id, instead of a period")
 	flags.BoolVar(&o.html, "html", false, "write a page to print, in the language of --lang")
 	flags.BoolVar(&o.csv, "csv", false, "write a table for a spreadsheet, with times in milliseconds")
 
 	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if flags.Changed("exercise") && (o.exercise == "" || o.month+o.from+o.to != "") {
+			return cli.NewUsageError("--exercise needs the id of an announcement, and no period")
+		}
 		if o.html && o.csv || a.JSON && (o.html || o.csv) {
 			return cli.NewUsageError("give only one of --html, --csv and --json")
 		}
@@ -51,6 +56,9 @@ func newFiguresCmd(a *cli.App) *cobra.Command {
 }
 
 func (o *figuresFlags) read(ctx context.Context, s *cli.Session) (*figures.Figures, error) {
+	if o.exercise != "" {
+		return figures.ReadExercise(ctx, s.Reader(), o.exercise)
+	}
 	period, err := figures.ParsePeriod(o.month, o.from, o.to, s.Time())
 	if err != nil {
 		return nil, err

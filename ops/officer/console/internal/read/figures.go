@@ -43,6 +43,9 @@ func figuresView(r *web.Request) (*web.Response, error) {
 }
 
 func readFigures(r *web.Request, i *session.Session) (*figures.Figures, error) {
+	if id := r.FormValue("exercise"); id != "" {
+		return figures.ReadExercise(r.Context(), i.Reader(), id)
+	}
 	period, err := figures.ParsePeriod(r.FormValue("month"), r.FormValue("from"), r.FormValue("to"), i.Time())
 	if err != nil {
 		return nil, err
@@ -61,12 +64,16 @@ func figuresControls(f *figures.Figures, instrument string, book *codebook.Book)
 	}
 
 	q := url.Values{"instrument": {instrument}, "in": {string(own)}}
-	for _, month := range f.MonthsAround(f.Made) {
-		addLink(book.Text("figures.month", "month", month), own, q, "month", month)
+	if f.Exercise != nil {
+		q.Set("exercise", f.Exercise.ID.String())
+	} else {
+		for _, month := range f.MonthsAround(f.Made) {
+			addLink(book.Text("figures.month", "month", month), own, q, "month", month)
+		}
+		c.First, c.Last = f.Days()
+		q.Set("from", c.First)
+		q.Set("to", c.Last)
 	}
-	c.First, c.Last = f.Days()
-	q.Set("from", c.First)
-	q.Set("to", c.Last)
 
 	addLink(book.Text("figures.csv"), own, q, "format", "csv")
 	for _, l := range codebook.Languages {
