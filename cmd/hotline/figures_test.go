@@ -101,6 +101,9 @@ func (w *timedWatch) sign(officer, line string) signed {
 	at := w.net.Now()
 	ids := regexp.MustCompile(`"id": "([0-9a-f]{64})"`).FindAllStringSubmatch(w.run(officer, line+" --json"), -1)
 	time.Sleep(200 * time.Millisecond) // until the other party has it
+	if ids == nil {
+		return signed{at: at}
+	}
 	return signed{ids[len(ids)-1][1], at}
 }
 
@@ -165,7 +168,7 @@ func (w *timedWatch) checkPages(name, options string) (english string) {
 	w.Helper()
 	languages := []codebook.Language{codebook.English}
 	if *figuresPages != "" {
-		languages = codebook.Languages[:]
+		languages = codebook.Languages
 	}
 	for _, l := range languages {
 		page := w.run("XA-A1", fmt.Sprintf("figures --html --lang %s %s", l, options))
@@ -199,7 +202,7 @@ func TestFiguresEqualTheNotes(t *testing.T) {
 
 		asked := w.release("XB", requestToXA+" --precedence FLASH", 0)
 		w.acknowledge("XA-L1", asked, 40*time.Minute) // late
-		interim := w.release("XA", "reply "+asked.id+" --interim --text Looking", 3*time.Minute)
+		interim := w.release("XA", "reply "+asked.id+" --disposition interim --text Looking", 3*time.Minute)
 		w.note("our_answer", asked)
 		w.acknowledge("XB-L1", interim, 7*time.Minute)
 		w.acknowledge("XB-L1", w.release("XA", "reply "+asked.id+" --outcome stop=done", time.Minute), time.Minute)
@@ -213,7 +216,7 @@ func TestFiguresEqualTheNotes(t *testing.T) {
 		w.pass(8 * time.Hour)
 		warning := w.release("XA", "warn --yes --precedence FLASH --answer yes,yes,yes,yes --nature attack --category other "+
 			"--relation origin --state ongoing --to XB --observation 198.51.100.8:4000->203.0.113.5:443", 9*time.Minute)
-		w.notes["warning"] = w.notes["release"][2:]
+		w.notes["warning"] = slices.Clone(w.notes["release"][2:])
 		w.acknowledge("XB-L1", warning, 4*time.Minute)
 
 		w.sign("XB-O1", "send text --to XA --status EXERCISE --text Practice")
@@ -325,7 +328,7 @@ func TestFiguresOfAnExercise(t *testing.T) {
 		w.note("our_acknowledgement", answer)
 		w.note("their_end", request)
 
-		f := w.figures("XA-L1", "--exercise "+notice.id[:8])
+		f := w.figures("XA-L1", "--exercise "+notice.id[:8]+" --script "+file)
 		w.compareWithNotes(f.Times)
 		toRequest := request.at.Sub(begun.at)
 		if x := f.Exercise.Injects; len(x) != 2 || x[0].By != "XA-O1" || !isAbout(x[0].Took, toRequest) || x[1].By != "" {
@@ -353,7 +356,7 @@ func TestFiguresOfAnExercise(t *testing.T) {
 			}
 		}
 
-		if page := w.checkPages("exercise", "--exercise "+notice.id); !strings.Contains(page, "&lt;script&gt;it") {
+		if page := w.checkPages("exercise", "--exercise "+notice.id+" --script "+file); !strings.Contains(page, "&lt;script&gt;it") {
 			w.Error("the page lacks the inject as text")
 		}
 		if month := w.figures("XA-L1", "").Times; len(month) != 2 || month["our_acknowledgement"].Count != 1 {

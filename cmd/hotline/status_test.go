@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
-	"example.org/hotline/cmd/hotline/internal/drill"
 	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/node/page"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/words"
@@ -94,9 +94,9 @@ func TestPagesBearTheirStatus(t *testing.T) {
 func TestExercisesSaySo(t *testing.T) {
 	text, err := os.ReadFile("../../ops/deploy/drill.example.toml")
 	must(t, err)
-	script, err := drill.Read(text)
+	script, err := exercise.Read(text)
 	must(t, err)
-	v := drill.Evaluate(script, &drill.Record{Party: "XA", Now: hotlinetest.Epoch}, &hotline.Terms{})
+	v := exercise.Evaluate(script, &exercise.Record{Party: "XA", Now: hotlinetest.Epoch}, &hotline.Terms{})
 	for _, l := range codebook.Languages {
 		a := &cli.App{Out: io.Discard, Clock: time.Now, Lang: string(l)}
 		for _, colour := range []bool{false, true} {

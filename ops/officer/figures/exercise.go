@@ -51,13 +51,14 @@ type Expectation struct {
 	precedence hotline.Precedence // which that must have, or 0
 }
 
-// ReadExercise returns the figures of the exercise whose announcement has an id.
-func ReadExercise(ctx context.Context, log *cases.Reader, id string) (*Figures, error) {
+// ReadExercise returns the figures of the exercise whose announcement has an id. given are scripts
+// that this desk may not have kept.
+func ReadExercise(ctx context.Context, log *cases.Reader, id string, given ...*exercise.Script) (*Figures, error) {
 	r, err := newReader(ctx, log, hotline.Exercise)
 	if err != nil {
 		return nil, err
 	}
-	e, err := log.Exercise(ctx, form.StripPartyPrefix(form.PlainID(id)))
+	e, err := log.Exercise(ctx, form.StripPartyPrefix(form.PlainID(id)), given...)
 	if err != nil {
 		return nil, err
 	}

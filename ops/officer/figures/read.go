@@ -32,7 +32,7 @@ func Read(ctx context.Context, log *cases.Reader, p Period) (*Figures, error) {
 
 	// A desk lists an attack until its case has been silent for so long, and so must this page.
 	listed := Period{max(1, min(f.PeriodBefore.From, p.From-casefile.Silence)), p.Until}
-	if err := r.listPeriod(ctx, listed); err != nil {
+	if err := r.scan(ctx, listRequest, listed, r.take); err != nil {
 		return nil, err
 	}
 	if err := r.addSubjectsOfDuties(ctx, listed.From); err != nil {
@@ -92,16 +92,26 @@ func (r *reader) take(it *desk.InboxItem) (more bool) {
 // listRequest asks for the fields with which package casefile can follow a case without its bodies.
 var listRequest = desk.InboxRequest{NoLineTests: true, Answers: true, Phrases: true}
 
-func (r *reader) listPeriod(ctx context.Context, p Period) error {
-	return r.scan(ctx, listRequest, p, r.take)
-}
-
 // scan visits the statements of a period, the newest first, until visit returns false.
 func (r *reader) scan(ctx context.Context, request desk.InboxRequest, p Period, visit func(*desk.InboxItem) bool) error {
 	request.Since = p.From
-	return r.Conn.ScanLog(ctx, request, func(it *desk.InboxItem) (bool, error) {
-		return it.Time >= p.Until || it.Time >= p.From && visit(it), nil
+	if p.Until <= r.figures.Made {
+		end, err := r.Conn.IndexAt(ctx, p.Until)
+		if err != nil || end == 0 {
+			return err
+		}
+		request.Before = end
+	}
+
+	seen := 0
+	err := r.Conn.ScanLog(ctx, request, func(it *desk.InboxItem) (bool, error) {
+		seen++
+		return it.Time >= p.From && visit(it), nil
 	})
+	if seen >= query.SearchDepth {
+		r.figures.IsPartial = true
+	}
+	return err
 }
 
 // addSubjectsOfDuties adds the statements from before a time for which a deadline is still open.

@@ -6,15 +6,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline/chain"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/figures"
 	"example.org/hotline/ops/officer/terminal"
 )
 
 // figuresFlags are the options of hotline figures.
 type figuresFlags struct {
-	month, from, to string
-	exercise        string
-	html, csv       bool
+	month, from, to  string
+	exercise, script string
+	html, csv        bool
 }
 
 func newFiguresCmd(a *cli.App) *cobra.Command {
@@ -33,12 +35,16 @@ func newFiguresCmd(a *cli.App) *cobra.Command {
 	flags.StringVar(&o.from, "from", "", "the first day, as 2026-12-01")
 	flags.StringVar(&o.to, "to", "", "the last day, which counts too (default with --from: today)")
 	flags.StringVar(&o.exercise, "exercise", "", "report on the exercise whose announcement has this id, instead of a period")
+	flags.StringVar(&o.script, "script", "", "with --exercise: its scenario, if that is not built in and this desk lacks the file")
 	flags.BoolVar(&o.html, "html", false, "write a page to print, in the language of --lang")
 	flags.BoolVar(&o.csv, "csv", false, "write a table for a spreadsheet, with times in milliseconds")
 
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if flags.Changed("exercise") && (o.exercise == "" || o.month+o.from+o.to != "") {
 			return cli.NewUsageError("--exercise needs the id of an announcement, and no period")
+		}
+		if o.script != "" && o.exercise == "" {
+			return cli.NewUsageError("--script applies only to --exercise ID: leave it out")
 		}
 		if o.html && o.csv || a.JSON && (o.html || o.csv) {
 			return cli.NewUsageError("give only one of --html, --csv and --json")
@@ -57,13 +63,33 @@ func newFiguresCmd(a *cli.App) *cobra.Command {
 
 func (o *figuresFlags) read(ctx context.Context, s *cli.Session) (*figures.Figures, error) {
 	if o.exercise != "" {
-		return figures.ReadExercise(ctx, s.Reader(), o.exercise)
+		return o.readExercise(ctx, s)
 	}
 	period, err := figures.ParsePeriod(o.month, o.from, o.to, s.Time())
 	if err != nil {
 		return nil, err
 	}
 	return figures.Read(ctx, s.Reader(), period)
+}
+
+func (o *figuresFlags) readExercise(ctx context.Context, s *cli.Session) (*figures.Figures, error) {
+	if o.script == "" {
+		return figures.ReadExercise(ctx, s.Reader(), o.exercise)
+	}
+	text, err := chain.ReadFile(o.script, exercise.MaxFile)
+	if err != nil {
+		return nil, err
+	}
+	script, err := exercise.Read(text)
+	if err != nil {
+		return nil, cli.NewUsageError("%s: %v", o.script, err)
+	}
+
+	f, err := figures.ReadExercise(ctx, s.Reader(), o.exercise, script)
+	if err == nil && f.Exercise.Name != script.Name {
+		return nil, cli.NewUsageError("%s is not the script of this exercise: give the file that was announced", o.script)
+	}
+	return f, err
 }
 
 func (o *figuresFlags) write(s *cli.Session, f *figures.Figures) error {
