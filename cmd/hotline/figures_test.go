@@ -99,7 +99,7 @@ func (w *timedWatch) run(officer, line string) string {
 func (w *timedWatch) sign(officer, line string) signed {
 	w.Helper()
 	at := w.net.Now()
-	ids := regexp.MustCompile(`"id": "([0-9a-f]{64})"`).FindAllStringSubmatch(w.run(officer, line+" --json"), -1)
+	ids := regexp.MustCompile(`"(?:id|draft)": "([0-9a-f]{64})"`).FindAllStringSubmatch(w.run(officer, line+" --json"), -1)
 	time.Sleep(200 * time.Millisecond) // until the other party has it
 	if ids == nil {
 		return signed{at: at}
@@ -223,7 +223,7 @@ func TestFiguresEqualTheNotes(t *testing.T) {
 		ignored := w.release("XA", requestToXB, 2*time.Minute)
 		unread := w.sign("XB-O1", "send text --to XA --text Hello --precedence IMMEDIATE")
 		w.pass(13 * time.Hour)
-		w.acknowledge("XA-O1", w.sign("XB-O1", "send text --to XA --text Tonight --precedence ROUTINE"), 5*time.Hour)
+		w.acknowledge("XA-L1", w.sign("XB-O1", "send text --to XA --text Tonight --precedence ROUTINE"), 5*time.Hour)
 
 		// The first day is over. What began in it is followed to its end, or until now.
 		draft := w.sign("XA-O1", "inquire --to XB --question Why --releaser XA-R1")
@@ -278,7 +278,7 @@ func (w *timedWatch) checkOfficersAndCSV() {
 	}
 	lines, err := csv.NewReader(strings.NewReader(w.run("XA-A1", "figures --csv"))).ReadAll()
 	isOfLiaison := func(cells []string) bool {
-		return slices.Equal(cells[3:7], []string{"officer", "XA-L1", "our_acknowledgement", "4"})
+		return slices.Equal(cells[3:7], []string{"officer", "XA-L1", "our_acknowledgement", "5"})
 	}
 	if err != nil || !slices.ContainsFunc(lines, isOfLiaison) {
 		w.Errorf("an authority gets %v, %v", lines, err)

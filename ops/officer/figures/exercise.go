@@ -46,9 +46,10 @@ type Expectation struct {
 	Took    hotline.Time     `json:"took_ms,omitempty"`
 	Allowed hotline.Time     `json:"allowed_ms,omitempty"`
 
-	isDone     bool
-	kind       hotline.Kind       // of the statement that it is about
-	precedence hotline.Precedence // which that must have, or 0
+	isDone      bool
+	confirmsEnd bool               // the statement is the victim's word that the traffic has ended
+	kind        hotline.Kind       // of the statement that it is about
+	precedence  hotline.Precedence // which that must have, or 0
 }
 
 // ReadExercise returns the figures of the exercise whose announcement has an id. given are scripts
@@ -96,6 +97,7 @@ func newAfterAction(e *exercise.Exercise, terms *hotline.Terms) *AfterAction {
 	for _, r := range exercise.Evaluate(e.Script, &e.Record, terms).Results {
 		x := Expectation{Step: r.Of, Party: r.From, Is: r.Is, Outcome: r.Outcome, By: r.By, Took: r.Took(),
 			isDone: r.At != 0, kind: a.kindOf(&r), precedence: r.Precedence}
+		x.confirmsEnd = e.Script != nil && e.Script.Step(r.Of).Do == exercise.Confirm
 		if r.Since != 0 && r.Due != 0 {
 			x.Allowed = r.Due - r.Since
 		}

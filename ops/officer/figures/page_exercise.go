@@ -63,6 +63,9 @@ func (w pageWriter) expectations(a *AfterAction) *Table {
 		Columns: []string{"", w.say("allowed"), w.say("who"), w.say("took"), w.say("result")}}
 	for _, x := range a.Expectations {
 		what := w.Kind(x.kind)
+		if x.confirmsEnd {
+			what = w.Word("confirmation", "ended")
+		}
 		if x.precedence != 0 {
 			what += " (" + w.Precedence(x.precedence) + ")"
 		}
