@@ -105,6 +105,24 @@ func (w pageWriter) length(t hotline.Time, isOpen bool) string {
 	return text
 }
 
+// rounded is length in one unit, which keeps a table narrow enough for the sheet.
+func (w pageWriter) rounded(t hotline.Time, isOpen bool) string {
+	d := time.Duration(t) * time.Millisecond
+	for _, unit := range []struct {
+		size time.Duration
+		key  codebook.Key
+	}{{24 * time.Hour, "unit.day"}, {time.Hour, "unit.hour"}, {time.Minute, "unit.minute"}, {time.Second, "unit.second"}} {
+		if d < 2*unit.size {
+			continue
+		}
+		if isOpen {
+			return "≥ " + w.Text(unit.key, "n", strconv.Itoa(int(d/unit.size)))
+		}
+		return w.Text(unit.key, "n", strconv.Itoa(int(d.Round(unit.size)/unit.size)))
+	}
+	return w.length(t, isOpen)
+}
+
 // summary says in sentences what a director asks first.
 func (w pageWriter) summary() (list []Sentence) {
 	f := w.figures
@@ -159,8 +177,8 @@ func (w pageWriter) cellsOf(t Times, m Measure) []Cell {
 	if !m.hasDeadline() {
 		late.Text = nothing
 	}
-	return []Cell{{Text: strconv.Itoa(t.Count)}, {Text: w.length(t.Median, t.MedianIsOpen)},
-		{Text: w.length(t.Longest, t.LongestIsOpen)}, late, {Text: strconv.Itoa(t.Open)}}
+	return []Cell{{Text: strconv.Itoa(t.Count)}, {Text: w.rounded(t.Median, t.MedianIsOpen)},
+		{Text: w.rounded(t.Longest, t.LongestIsOpen)}, late, {Text: strconv.Itoa(t.Open)}}
 }
 
 // brief returns the times in one cell, which the legend explains.
@@ -168,9 +186,9 @@ func (w pageWriter) brief(t Times) Cell {
 	if t.Count == 0 {
 		return Cell{Text: nothing}
 	}
-	text := w.length(t.Longest, t.LongestIsOpen)
+	text := w.rounded(t.Longest, t.LongestIsOpen)
 	if t.Count > 1 {
-		text = w.length(t.Median, t.MedianIsOpen) + " / " + text
+		text = w.rounded(t.Median, t.MedianIsOpen) + " / " + text
 	}
 	text += fmt.Sprintf(" (%d)", t.Count)
 	if t.Late > 0 {
@@ -210,10 +228,11 @@ func (w pageWriter) byUrgency() *Table {
 
 	hours := map[string][]int{"day": {dayBegins, nightBegins}, "night": {nightBegins, dayBegins}}
 	for _, g := range withAny(f.ByTimeOfDay, ourActs) {
-		name := w.say(g.Name, "hours", fmt.Sprintf("%02d–%02d", hours[g.Name][0], hours[g.Name][1]))
-		t.Lines = append(t.Lines, w.line(name, g, ourActs))
+		// Apart from the text, the two hours follow the direction of the language.
+		span := w.Isolate(fmt.Sprintf("%02d", hours[g.Name][0])) + "–" + w.Isolate(fmt.Sprintf("%02d", hours[g.Name][1]))
+		t.Lines = append(t.Lines, w.line(w.say(g.Name, "hours", "")+span, g, ourActs))
 	}
-	t.Note = w.say("zone", "zone", strings.TrimSuffix(f.From.Std().In(f.zone).Format("UTC-07:00"), "+00:00"))
+	t.Note += " · " + w.say("zone", "zone", strings.TrimSuffix(f.From.Std().In(f.zone).Format("UTC-07:00"), "+00:00"))
 	return t
 }
 
@@ -239,7 +258,7 @@ func (w pageWriter) worstFirst(name string, groups []Group, measures []Measure, 
 		return cmp.Or(y.Late-x.Late, y.Open-x.Open, y.Count-x.Count)
 	})
 	for _, g := range groups {
-		t.Lines = append(t.Lines, w.line(w.Isolate(w.Named(g.Name)), g, measures))
+		t.Lines = append(t.Lines, w.line(w.Isolate(g.Name), g, measures))
 	}
 
 	f := w.figures
@@ -258,7 +277,8 @@ func (w pageWriter) worstFirst(name string, groups []Group, measures []Measure, 
 }
 
 func (w pageWriter) breakdown(name string, measures []Measure) *Table {
-	t := &Table{ID: name, Heading: w.say(name), Columns: []string{""}}
+	t := &Table{ID: name, Heading: w.say(name), Columns: []string{""},
+		Note: fmt.Sprintf("%s / %s (%s)", w.say("median"), w.say("longest"), w.say("count"))}
 	for _, m := range measures {
 		t.Columns = append(t.Columns, w.say("column-"+string(m)))
 	}
