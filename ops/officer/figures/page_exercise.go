@@ -49,7 +49,7 @@ func (w pageWriter) injects(a *AfterAction) *Table {
 			who, took = Cell{Text: w.Isolate(x.By)}, Cell{Text: w.length(x.Took, false)}
 		}
 		text := prose.OneLine(strings.Join(strings.Fields(a.of.Script.Say(w.Book, x.text)), " "))
-		t.Lines = append(t.Lines, Line{Cells: []Cell{appeared, who, took, {Text: text}}})
+		t.Lines = append(t.Lines, Line{Cells: []Cell{appeared, who, took, {Text: w.Isolate(text)}}})
 	}
 	return t
 }
