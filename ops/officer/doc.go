@@ -28,6 +28,7 @@
 //	home      the officer's folder: settings, identity and rights
 //	kept      copies of what was submitted, until each receipt is seen
 //	compose   what a new statement says
+//	exercise  scenarios, and what was done in an exercise
 //	guide     what is still to be asked
 //	words     the models of screens, and phrases in the reader's language
 //	review    what an officer must know before signing
@@ -40,6 +41,7 @@
 //	unlock    the signing key, and the agent that holds it
 //	officer   this package: the session, and the acts that sign
 //	flood     asks many states at once to stop a flood
+//	figures   the response times of a period or an exercise
 //	card      the printed cards by the telephone
 //	terminal  prints the models as text
 //	report    lays out a report to print
