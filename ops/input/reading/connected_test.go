@@ -18,6 +18,7 @@ var programs = []program{
 	{attacks: []string{
 		"{time} mx postfix/smtpd[811]: warning: unknown[{client}]: SASL LOGIN authentication failed: {word}",
 		"{time} mx postfix/smtpd[811]: lost connection after AUTH from {word}.example[{client}]",
+		"{time} mx postfix/smtpd[811]: warning: hostname x.example does not resolve to address {client}",
 		"{time} mx postfix/smtpd[811]: NOQUEUE: reject: RCPT from unknown[{client}]: 554 5.7.1 denied; " +
 			"from=<a@[{other}]> to=<b@example.org> proto=ESMTP helo=<[{other}]>"},
 		calls: []string{
@@ -38,6 +39,7 @@ var programs = []program{
 		"{time} ns dnsmasq[7]: query[A] {other} from {client}"},
 		calls: []string{
 			"{time} ns named[7]: connection refused resolving '{word}.example/A/IN': {other}#53",
+			"{time} ns dnsmasq[7]: forwarded {word}.example to {other}",
 			"{time} ns dnsmasq[7]: reply {word}.example is {other}"}},
 	{attacks: []string{
 		"{time} gw sshd[4]: Failed password for invalid user {other} from {client} port 40112 ssh2",
@@ -46,6 +48,15 @@ var programs = []program{
 			"{time} gw sshd[4]: input_userauth_request: invalid user {other} [preauth]",
 			"{time} gw sshd[4]: error: connect_to {other} port 8080: failed.",
 			"{time} gw chronyd[5]: Selected source {other}"}},
+	{attacks: []string{"{time} mx sm-mta[7]: STARTTLS=server, relay=[{client}], verify=NO"},
+		calls: []string{"{time} mx sm-mta[7]: STARTTLS=client, relay=[{other}], verify=OK"}},
+	{attacks: []string{`{client} - - [20/Mar/2026:10:00:00 +0000] "GET http://{other}/ HTTP/1.1" 200 2 "-" "curl"`},
+		calls: []string{
+			`- - - [20/Mar/2026:10:00:00 +0000] "GET http://{other}/{word} HTTP/1.1" 200 2 "-" "curl"`,
+			`x.example - - [20/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 2 "http://{other}/" "curl"`,
+			`x.example - - [20/Mar/2026:10:00:00 +0000] "GET / HTTP/1.0" 200 2 "-" "WordPress; pingback from {other}"`,
+			`unix: - - [20/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 2 "-" "curl" "{other}"`,
+			`{time} [error] 1#0: *8 failed, client: unix:, request: "GET / HTTP/1.1", upstream: "http://{other}:3000/"`}},
 	{attacks: []string{`{"time":"{time}","msg":"login failed for {word}","ip":"{client}","user":"{other}"}`},
 		calls: []string{`{"time":"{time}","msg":"webhook sent","ip":"{other}"}`}},
 	{attacks: []string{`{"time":"{time}","properties":{"clientIP":"{other}","socketIP":"{client}","action":"Block"}}`,
@@ -65,7 +76,7 @@ func newMixedLog(r *rand.Rand, lines int) mixedLog {
 	for n := 1; n <= lines; n++ {
 		p, client := pick(r, used...), fmt.Sprint("198.51.100.", 1+r.IntN(9))
 		line := pick(r, p.attacks...)
-		if n > 1 && p.calls != nil && r.IntN(2) == 0 {
+		if p.calls != nil && r.IntN(2) == 0 {
 			line = pick(r, p.calls...)
 		} else {
 			l.clients[client], l.clientOf[n] = true, client
@@ -133,7 +144,7 @@ func TestPasteAccusesOnlyWhoConnected(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v:\n%s", seed, err, log.text)
 		}
-		if result.Unassigned != nil || result.FirstOpen() != nil {
+		if result.Unassigned != nil || result.FirstOpen() != nil || result.Rows == nil {
 			continue
 		}
 		unasked++

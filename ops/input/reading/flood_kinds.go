@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"example.org/hotline/ops/input/reading/assign"
 	"example.org/hotline/ops/input/reading/correction"
 	"example.org/hotline/ops/input/reading/values"
 )
@@ -41,7 +42,7 @@ func (h *heldKinds) hold(row *Row, text string, isAlone bool) bool {
 	}
 	if k == nil {
 		k = &heldKind{sources: map[netip.Addr]uint64{}}
-		k.Doubt = Doubt{Kind: DoubtUnlisted, Line: row.Line, Text: shortenHeader(text), Row: *row, key: row.kind.Name}
+		k.Doubt = Doubt{Kind: DoubtUnlisted, Line: row.Line, Text: excerpt(text, row.Source), Row: *row, key: row.kind.Name}
 		k.Ways = []Way{
 			{Action: CountThem, Answer: correction.CountKind(k.key)},
 			{Action: LeaveOut, Answer: correction.LeaveOutKind(k.key)}}
@@ -60,13 +61,27 @@ func (h *heldKinds) hold(row *Row, text string, isAlone bool) bool {
 	return true
 }
 
-// shortenHeader is [values.Shorten] for a line without the time at its start. The officer must see
-// the message to judge it.
-func shortenHeader(line string) string {
-	if stamps, _, _ := values.FindStamps(line); len(stamps) > 0 && stamps[0].From == 0 {
-		line = line[stamps[0].To:]
+// settle is [stream.decide] for a row that may also be of an unknown kind. It swaps the row if a
+// person has said so. hasRoom is false if the row can neither count nor be held.
+func (s *stream) settle(row *Row, r *assign.Record, again bool) (_ Action, hasRoom bool) {
+	if counts, isDecided := s.records.Corrections.Counts(row.kind.Name); isDecided && !counts {
+		return LeaveOut, true
 	}
-	return values.Shorten(line)
+	action := s.decide(row, r.Text, again)
+	if action == Swap { // That answer was about the example, which may be of another kind.
+		row.TrafficRow = row.Reversed()
+		row.kind = s.judge.kindOf(row, r)
+	}
+
+	counts, isDecided := s.records.Corrections.Counts(row.kind.Name)
+	lacksTime := action != "" && row.Guessed&values.NoTime != 0
+	switch {
+	case row.kind.Name == "", counts, action == LeaveOut, lacksTime:
+		return action, true
+	case isDecided:
+		return LeaveOut, true
+	}
+	return "", s.held.hold(row, s.records.TextOf(r.Line), action != "" && !again)
 }
 
 // askAboutKinds keeps the doubts about the largest kinds that would add a source: one that the other

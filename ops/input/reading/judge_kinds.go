@@ -3,6 +3,7 @@ package reading
 import (
 	"net/netip"
 	"slices"
+	"strings"
 
 	"example.org/hotline/ops/input/ipaddr"
 	"example.org/hotline/ops/input/reading/assign"
@@ -14,7 +15,8 @@ import (
 //
 // Nobody reads the log of a flood, so each of its kinds is in doubt (flood_kinds.go). A person has
 // chosen the lines of a pasted text and sees their rows, so there a kind is in doubt only if its
-// lines look like calls, or if the text mixes kinds that bring different sources.
+// lines look like calls, if the text mixes kinds that bring different sources, or if it would accuse
+// another state without a word about a client.
 
 // kindOf returns the kind of a row's line if the row could accuse somebody by it, or else zero.
 func (j *judge) kindOf(row *Row, r *assign.Record) assign.LineKind {
@@ -67,8 +69,9 @@ func (j *judge) settleKinds(rows []Row) []Row {
 	for i := range rows {
 		row := &rows[i]
 		addsSource := j.openKind(row) != "" && !sources[""][row.Source]
-		if addsSource && (isMixed || row.kind.SeemsCalled) && (row.Open == nil || row.Open.Cause != values.InMail) {
-			row.Open = &values.Problem{Line: row.Line, Text: values.Shorten(j.doc.Lines[row.Line-1]), Cause: values.MayBeCalled}
+		isInDoubt := isMixed || row.kind.SeemsCalled || j.Inbound && !row.kind.SeemsClient
+		if addsSource && isInDoubt && (row.Open == nil || row.Open.Cause != values.InMail) {
+			row.Open = &values.Problem{Line: row.Line, Text: excerpt(j.doc.Lines[row.Line-1], row.Source), Cause: values.MayBeCalled}
 		}
 	}
 	return rows
@@ -82,6 +85,19 @@ func (j *judge) openKind(row *Row) string {
 		return ""
 	}
 	return row.kind.Name
+}
+
+// excerpt shortens a line so that a person can judge its address. It drops the time at the start,
+// and then what lies between the first words and those before the address.
+func excerpt(line, address string) string {
+	const start, before = 40, 35 // bytes
+	if stamps, _, _ := values.FindStamps(line); len(stamps) > 0 && stamps[0].From == 0 {
+		line = line[stamps[0].To:]
+	}
+	if at := strings.Index(line, address); at > start+before && len(line) > values.MaxQuoted {
+		line = strings.ToValidUTF8(line[:start]+" … "+line[at-before:], "")
+	}
+	return values.Shorten(line)
 }
 
 // KeepKind returns the correction that keeps the rows of all lines like the row's own.

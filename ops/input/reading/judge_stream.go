@@ -69,6 +69,15 @@ func (s *streamJudge) RowsOf(r *assign.Record) ([]Row, *values.Problem) {
 		if fromServer && r.Exact == nil && !r.Packet.Oriented && !s.opened[flowOf(row.TrafficRow)] {
 			row.answer = true
 		}
+		// "to" may stand before a client too, and the question about the kind settles that.
+		if row.Source == "" && r.Kind.Name != "" {
+			turned := *row
+			turned.TrafficRow, turned.Open = row.Reversed(), row.openTime
+			turned.Guessed &^= values.AgainstBorder
+			if turned.kind = s.kindOf(&turned, r); turned.kind.Name != "" {
+				*row = turned
+			}
+		}
 	}
 	return rows, wrong
 }

@@ -210,20 +210,9 @@ func (s *stream) judgeRecord(r *assign.Record) (read bool, _ error) {
 	var counted, held, leftOut bool
 	for i := range rows {
 		row := &rows[i]
-		action := LeaveOut
-		counts, isDecided := s.records.Corrections.Counts(row.kind.Name)
-		if counts || !isDecided {
-			action = s.decide(row, r.Text, held)
-		}
-		isUnproven := row.kind.Name != "" && !isDecided && action != LeaveOut
-		if isUnproven && (action == "" || row.Guessed&values.NoTime == 0) {
-			if !s.held.hold(row, s.records.TextOf(r.Line), action != "" && !held) {
-				continue
-			}
-			action = ""
-		}
-		if action == Swap {
-			row.TrafficRow = row.Reversed()
+		action, hasRoom := s.settle(row, r, held)
+		if !hasRoom {
+			continue
 		}
 		switch {
 		case action == LeaveOut:

@@ -69,6 +69,23 @@ func (a *Audience) TrafficFor(readers ...hotline.Party) hotline.Traffic {
 	return t
 }
 
+// withSourcesOf adds to t each of the entered rows that has a source of p's which t lacks, without
+// its target. A proxy's log has another state's server there, and p must still learn whom to stop.
+func (a *Audience) withSourcesOf(p hotline.Party, t, entered hotline.Traffic) hotline.Traffic {
+	has := map[string]bool{}
+	for _, row := range t.Rows {
+		has[row.Source] = true
+	}
+	for _, row := range entered.Rows {
+		if !has[row.Source] && a.Owners.Only(history.Addr(row.Source), p) {
+			has[row.Source] = true
+			row.Target = ""
+			t.Rows = append(t.Rows, row)
+		}
+	}
+	return t
+}
+
 // Groups divides readers into those who can share a statement: each victim alone, then all others.
 func (a *Audience) Groups(readers []hotline.Party) (groups [][]hotline.Party) {
 	var others []hotline.Party

@@ -78,6 +78,8 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 	m.addWithheldTargetsRemarks(r, t)
 	if s.From.Onward != nil || m.correctsForwarded() {
 		t = withTrail(t, r, readers)
+	} else if m.Kind == hotline.KindInquiry && len(readers) == 1 {
+		t = r.withSourcesOf(readers[0], t, entered)
 	}
 	if len(readers) > 1 && t.HasTargets() {
 		if m.Kind == hotline.KindAlert || perVictim && s.Convention().Suite >= hotline.Suite2 {

@@ -77,6 +77,8 @@ type Figures struct {
 	Officer string         `json:"officer"` // who asked for them
 	Made    hotline.Time   `json:"made"`
 	Status  hotline.Status `json:"status"`
+	// IsPractice is set at a desk for practice.
+	IsPractice bool `json:"practice,omitempty"`
 	Period
 	Times Row `json:"times"`
 

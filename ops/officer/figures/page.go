@@ -86,6 +86,9 @@ func NewPage(f *Figures, b *codebook.Book) *Page {
 	if f.Exercise != nil {
 		w.addExercise(p)
 	}
+	if f.IsPractice {
+		p.Status = strings.TrimSpace(b.Text("console.practice") + " " + p.Status)
+	}
 	p.Tables = slices.DeleteFunc(p.Tables, func(t *Table) bool { return t.Lines == nil })
 	return p
 }

@@ -71,7 +71,7 @@ func newReader(ctx context.Context, log *cases.Reader, of hotline.Status) (*read
 		return nil, err
 	}
 	f := &Figures{Party: log.Party(), Officer: log.Self.Name, Made: cmp.Or(status.Clock, log.Time()), Status: of,
-		zone: log.Now().Location()}
+		IsPractice: log.Settings.IsPractice, zone: log.Now().Location()}
 	return &reader{Reader: log, status: status, figures: f, entries: map[hotline.ID]*history.Entry{}}, nil
 }
 

@@ -11,18 +11,26 @@ import (
 )
 
 // This file takes out the addresses that a client has only named: in its greeting, in a mail
-// address, as a login, or in a question to DNS. It can name any address there, so such an address is
-// neither end of a row, and is not offered as one. The remarks still list it.
+// address, as a login, in a web request, or in a question to DNS. It can name any address there,
+// so such an address is neither end of a row, and is not offered as one. The remarks still list it.
 
 // claimed takes the place of such an address. It is a word, so the others keep their numbers.
 const claimed = "_"
 
-// claimContexts has the texts around an address that show it to be a claim. after may be nil.
-var claimContexts = []struct{ before, after lazy.Pattern }{
+// claimContext has the texts around an address that show it to be a claim. after may be nil.
+type claimContext struct{ before, after lazy.Pattern }
+
+var (
+	// inRequest matches what precedes an address in a link, in a request's path, or in its Host.
+	inRequest = lazy.Regexp(`(?i)://\[?$|"[A-Z]+ [^" ]*$|\bhost[:=] ?"?$`)
+	// ftpClient matches the start of "(user@client)", as some servers of FTP write it.
+	ftpClient = lazy.Regexp(`\([^\s()]*@$`)
+)
+
+var claimContexts = []claimContext{
 	{lazy.Regexp(`(?i)\b(?:helo|ehlo)(?:[=: ] ?| name )[<("']?\[?(?:IPv6:)?$`), nil},
 	{lazy.Regexp(`(?i)\b(?:invalid|illegal|unknown) user ['"<]?$|\buser(?:name)?[ =]['<]$`), nil},
 	{lazy.Regexp(`(?i)@\[(?:IPv6:)?$`), nil},
-	// Some servers of FTP write "(user@client)", so only the brackets of mail and SIP count.
 	{lazy.Regexp(`(?:<[^<>\s]*@|\bsips?:(?:[^<>\s@]*@)?)$`), nil},
 	// Exim writes the greeting in parentheses, and then the address that connected.
 	{lazy.Regexp(`\(\[?(?:IPv6:)?$`), lazy.Regexp(`^\]?\) \[[\da-fA-F]*[.:]`)},
@@ -34,17 +42,22 @@ var claimContexts = []struct{ before, after lazy.Pattern }{
 func (d *reader) withoutClaims(text string) string {
 	const longestBefore = 80
 	found, _ := values.FindAddresses(text)
-	for _, m := range slices.Backward(found) {
+	isRequest := strings.Contains(text, " HTTP/")
+	var own strings.Builder
+	done := 0
+	for _, m := range found {
 		before, after := text[max(m.From-longestBefore, 0):m.From], text[m.To:]
-		for _, c := range claimContexts {
-			if c.before().MatchString(before) && (c.after == nil || c.after().MatchString(after)) {
-				values.AddName(&d.Unused, m.Address())
-				text = text[:m.From] + claimed + after
-				break
-			}
+		fits := func(c claimContext) bool {
+			return c.before().MatchString(before) && (c.after == nil || c.after().MatchString(after))
+		}
+		isInID := len(found) > 1 && strings.HasSuffix(before, "@") && !ftpClient().MatchString(before)
+		if isInID || isRequest && inRequest().MatchString(before) || slices.ContainsFunc(claimContexts, fits) {
+			values.AddName(&d.Unused, m.Address())
+			own.WriteString(text[done:m.From] + claimed)
+			done = m.To
 		}
 	}
-	return text
+	return own.String() + text[done:]
 }
 
 // removeClaims is withoutClaims for the values of fields. It leaves the columns of a table, which a

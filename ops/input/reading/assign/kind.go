@@ -23,8 +23,10 @@ type LineKind struct {
 	Name string
 	// IsTyped is set if nothing shows that a program has written the line.
 	IsTyped bool
-	// SeemsCalled is set if the word before the address is "to".
-	SeemsCalled bool
+	// SeemsCalled is set if the word before the address is one like "to", or if a web request precedes
+	// it. SeemsClient is set if that word is one like "from", or the line speaks of an attack. Both only
+	// decide whether a pasted line needs a question.
+	SeemsCalled, SeemsClient bool
 }
 
 // programTag matches the name of a program in a header of syslog.
@@ -35,10 +37,17 @@ func kindOfLine(r *Record, line string) LineKind {
 	ends := slices.Concat(r.Sources, r.Targets, r.Plain)
 	hasPort := r.SourcePort|r.TargetPort != 0 || slices.ContainsFunc(ends, func(e values.End) bool { return e.Port != 0 })
 	isPacket := len(ends) > 1 && (hasPort || r.Protocol != "") // The judge knows the answers among those.
-	if !r.Wordy || isPacket || len(ends) == 0 || strings.Contains(line, " HTTP/") {
+	if !r.Wordy || isPacket || len(ends) == 0 {
 		return LineKind{}
 	}
-	return kindOfText(line, ends[0])
+	beforeRequest, _, isRequest := strings.Cut(line, " HTTP/")
+	if found, _ := values.FindAddresses(beforeRequest); isRequest && len(found) > 0 {
+		return LineKind{} // An access log begins with its client.
+	}
+
+	kind := kindOfText(line, ends[0])
+	kind.SeemsCalled = kind.SeemsCalled || isRequest
+	return kind
 }
 
 // kindOfFields returns the kind of a record in an unknown format. The fields have their final roles.
@@ -65,7 +74,10 @@ func kindOfFields(r *Record, v *split.Record) LineKind {
 	}
 	program, _, _ := wordsOfKind(v.Around, values.End{})
 	_, words, _ := wordsOfKind(message, values.End{})
-	return newKind(program, append(words[:min(len(words), firstWords)], plainWord(strings.ReplaceAll(source.Name, ".", "-"))))
+	name := plainWord(strings.ReplaceAll(source.Name, ".", "-"))
+	kind := newKind(program, append(words[:min(len(words), firstWords)], name))
+	kind.SeemsClient = message == "" || values.ContainsFold(message, attackWords...)
+	return kind
 }
 
 // isOfRequest reports whether a field shows that its record is one of an access log.
@@ -74,12 +86,20 @@ func isOfRequest(m split.Field) bool {
 	return values.HasWord("request requesturi requestmethod uri path useragent httpuseragent", name)
 }
 
+// attackWords are parts of the words with which logs describe an attack or its refusal.
+var attackWords = strings.Fields("auth login logon password passwd denied reject invalid illegal ban block drop " +
+	"attack scan brute abuse flood exploit intrusion malicious")
+
 // firstWords is how many words at the start of a message belong to its kind.
 const firstWords = 2
 
 func kindOfText(text string, source values.End) LineKind {
 	program, words, at := wordsOfKind(text, source)
-	saysTo := at > 0 && (words[at-1] == "to" || strings.HasSuffix(words[at-1], "_to"))
+	before := ""
+	if at > 0 {
+		before = words[at-1]
+	}
+	saysTo := before == "to" || strings.HasSuffix(before, "_to")
 	if strings.HasPrefix(program, "sshd") && !saysTo {
 		return LineKind{} // It calls a server only to forward a port, and then says "to".
 	}
@@ -91,7 +111,9 @@ func kindOfText(text string, source values.End) LineKind {
 	}
 
 	kind := newKind(program, kept)
-	kind.SeemsCalled = saysTo
+	kind.SeemsCalled = saysTo || program != "" && values.HasWord("relay upstream", before)
+	kind.SeemsClient = values.HasWord("from by client", before) ||
+		!values.HasWord("host server", before) && values.ContainsFold(strings.Join(words, " "), attackWords...)
 	kind.IsTyped = program == "" && !strings.ContainsAny(text, "=[")
 	return kind
 }
@@ -120,8 +142,11 @@ func wordsOfKind(text string, address values.End) (program string, words []strin
 			program, words = strings.ToLower(m[1][:min(len(m[1]), longestProgram)]), nil
 			continue
 		}
-		name, _, _ := strings.Cut(token, "=")
+		name, value, _ := strings.Cut(token, "=")
 		word := plainWord(name)
+		if word != "" && len(words) == 0 && plainWord(value) != "" && !field.NamesClaim(word) {
+			word += "_" + plainWord(value) // as in STARTTLS=client
+		}
 		if word != "" && (!isName || values.HasWord(beforeUser, word)) {
 			words = append(words, word)
 		}
