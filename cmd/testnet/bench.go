@@ -19,6 +19,7 @@ type benchCommand struct {
 	repeats           int
 	only              []string
 	dir, programs     string
+	shape, histories  string
 	entries           []uint
 }
 
@@ -38,12 +39,15 @@ func newBenchCmd() *cobra.Command {
 	f.BoolVar(&b.keep, "keep", false, "leave the networks' directory as it is")
 	f.IntVar(&b.repeats, "repeats", 3, "how often each figure is taken, 1 to 100")
 	f.StringSliceVar(&b.only, "only", nil,
-		"sections to run (default all but age, lines, desk and everyone), or lines:TEXT for the rows with TEXT in their name; the floor is always measured")
+		"sections to run (default all but age, lines, desk, everyone and commands); lines:TEXT and commands:TEXT run the rows with TEXT in their name")
 	f.StringVar(&b.dir, "dir", "",
 		"directory for the networks, on the disk that is to be measured; must be empty or not exist (default a temporary one)")
 	f.UintSliceVar(&b.entries, "entries", nil,
 		"lengths of log for the section age (default 600000,6000000, which need 6 GB)")
-	f.StringVar(&b.programs, "programs", "", "directory with the programs for the sections age, desk and everyone (default: build them)")
+	f.StringVar(&b.programs, "programs", "", "directory with the programs for the sections age, desk, everyone and commands (default: build them)")
+	f.StringVar(&b.shape, "shape", "usual",
+		"history for the section commands: usual; crowded, with long cases, floods and 40 parties; or burst, all of one day")
+	f.StringVar(&b.histories, "histories", "", "directory that keeps those histories for later runs (default: make them anew)")
 	return cmd
 }
 
@@ -63,7 +67,7 @@ func (b *benchCommand) run(ctx context.Context, out, errOut io.Writer) error {
 		entries = append(entries, uint64(n))
 	}
 	r, err := bench.Run(ctx, bench.Options{Dir: dir, Repeats: b.repeats, Only: b.only, Quick: b.quick,
-		Entries: entries, Programs: b.programs,
+		Entries: entries, Programs: b.programs, Shape: b.shape, Histories: b.histories,
 		Tell: func(what string) { fmt.Fprintln(errOut, what) }})
 	if err == nil {
 		err = b.printReport(out, r)

@@ -48,8 +48,8 @@ func (b *runner) measureAgedLogs(ctx context.Context) error {
 	return nil
 }
 
-// buildPrograms returns the directory with hotline and hotlined, and builds them unless the options
-// name one.
+// buildPrograms returns the directory with the programs, and builds them unless the options name
+// one.
 func (b *runner) buildPrograms(ctx context.Context) (dir string, err error) {
 	if b.opt.Programs != "" {
 		return b.opt.Programs, nil
@@ -57,7 +57,8 @@ func (b *runner) buildPrograms(ctx context.Context) (dir string, err error) {
 	dir = filepath.Join(b.opt.Dir, "bin")
 	b.logf("building the programs")
 	const cmd = "example.org/hotline/cmd/"
-	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", dir+"/", cmd+"hotline", cmd+"hotlined")
+	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", dir+"/",
+		cmd+"hotline", cmd+"hotlined", cmd+"hotline-audit")
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build the programs in the repository, or name their directory: %w\n%s", err, out)
 	}

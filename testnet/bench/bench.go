@@ -22,8 +22,9 @@ import (
 )
 
 // Sections names the parts of the benchmark in the order in which they run. The floor (the
-// machine's baseline costs) is always measured.
-var Sections = []string{"idle", "load", "failover", "audit", "single", "restart", "age", "lines", "desk", "everyone"}
+// machine's baseline costs) is measured for all but "commands".
+var Sections = []string{"idle", "load", "failover", "audit", "single", "restart", "age", "lines", "desk",
+	"everyone", "commands"}
 
 // Options choose the measurements. A zero number means the default.
 type Options struct {
@@ -33,14 +34,18 @@ type Options struct {
 	// Repeats is how often each measurement is repeated, default 3. The report has the median,
 	// minimum and maximum.
 	Repeats int
-	// Only names the sections to run, of Sections; empty: all but age, lines, desk and
-	// everyone. The name "lines:TEXT" runs those rows of lines whose names contain TEXT.
+	// Only names the sections to run, of Sections; empty: all but age, lines, desk, everyone and
+	// commands. "lines:TEXT" and "commands:TEXT" run those rows whose names contain TEXT.
 	Only []string
 	// Entries lists the log lengths for the section "age"; empty: 600,000 and 6,000,000.
 	Entries []uint64
-	// Programs is the directory that holds hotline and hotlined for the sections "age", "desk" and
-	// "everyone". If it is empty, they are built from source.
+	// Programs is the directory that holds the programs for the sections "age", "desk", "everyone"
+	// and "commands". If it is empty, they are built from source.
 	Programs string
+	// Shape names the kind of history for the section "commands"; empty: "usual".
+	Shape string
+	// Histories is a directory that keeps those histories for later runs; empty: none is kept.
+	Histories string
 	// Quick shrinks every count so that the benchmark takes seconds. The results are meaningless.
 	Quick bool
 	// Program is the command that runs a node, as in Options. It must also call RunEcho or RunBare
@@ -65,6 +70,8 @@ type Report struct {
 	Statement int `json:"statement_bytes"`
 	// Figures are the results in order of measurement, starting with the machine's baseline costs.
 	Figures []Figure `json:"figures"`
+	// Commands are the results of the section "commands".
+	Commands []CommandCost `json:"commands,omitempty"`
 	// Notes are caveats about the results.
 	Notes []string `json:"notes"`
 }
@@ -145,7 +152,8 @@ func Run(ctx context.Context, opt Options) (*Report, error) {
 		opt.Repeats = 3
 	}
 	for _, name := range opt.Only {
-		if !slices.Contains(Sections, name) && len(selectLineCases([]string{name})) == 0 {
+		namesRows := len(selectLineCases([]string{name}))+len(selectCommands([]string{name})) > 0
+		if !slices.Contains(Sections, name) && !namesRows {
 			return nil, fmt.Errorf("%q is no section of the bench: choose of %v", name, Sections)
 		}
 	}
@@ -170,10 +178,16 @@ func Run(ctx context.Context, opt Options) (*Report, error) {
 	if opt.Quick {
 		b.count = quickCounts
 	}
-	for _, step := range []func(context.Context) error{b.measureUnavoidableCosts, b.measureBaselineGroups,
+	steps := []func(context.Context) error{b.measureUnavoidableCosts, b.measureBaselineGroups,
 		b.measureThreeNodeGroups,
 		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs, b.measureLines, b.measureDesks,
-		b.measureEveryone} {
+		b.measureEveryone, b.measureCommands}
+	needsFloor := func(section string) bool { return !strings.HasPrefix(section, "commands") }
+	if len(opt.Only) > 0 && !slices.ContainsFunc(opt.Only, needsFloor) {
+		steps = steps[len(steps)-1:]
+		b.report.Notes = nil
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}

@@ -42,12 +42,13 @@ type logGrower struct {
 const growthStep = 3 * time.Minute
 
 // apply applies a command without Raft.
-func (g *logGrower) apply(c *ledger.Command) error {
+func (g *logGrower) apply(c *ledger.Command) (*ledger.Result, error) {
 	b, err := hotline.Marshal(c)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return refusalFromResult(g.store.Apply([]replica.Command{{Data: b}})[0])
+	result := g.store.Apply([]replica.Command{{Data: b}})[0]
+	return result.(*ledger.Result), refusalFromResult(result)
 }
 
 // refusalFromResult returns the refusal in the result of a command, or nil.
@@ -139,16 +140,21 @@ func (g *logGrower) bootstrap(documents *ceremony.Documents) error {
 	}
 	for _, c := range list {
 		g.stampCommandAsLeader(c)
-		if err := g.apply(c); err != nil {
+		if _, err := g.apply(c); err != nil {
 			return fmt.Errorf("command of type %d: %w", c.Type, err)
 		}
 	}
 	return nil
 }
 
-// stampCommandAsLeader sets the fields of a command that a leader would set.
+// stampCommandAsLeader stamps a command one growthStep after the last.
 func (g *logGrower) stampCommandAsLeader(c *ledger.Command) {
-	g.at = min(g.at+hotline.Time(growthStep.Milliseconds()), network.Now())
+	g.stampAt(c, min(g.at+hotline.Time(growthStep.Milliseconds()), network.Now()))
+}
+
+// stampAt sets the fields of a command that a leader would set at that time.
+func (g *logGrower) stampAt(c *ledger.Command, at hotline.Time) {
+	g.at = at
 	c.Time, c.Seed = g.at, make([]byte, 32)
 	_, _ = rand.Read(c.Seed) // crypto/rand.Read never returns an error
 	g.store.View(func(s *ledger.State) {
@@ -193,7 +199,8 @@ func (g *logGrower) applyFillerStatement() error {
 	if err != nil {
 		return err
 	}
-	return g.apply(c)
+	_, err = g.apply(c)
+	return err
 }
 
 func (g *logGrower) proposeFillerStatement(ctx context.Context) error {

@@ -20,7 +20,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
-	"example.org/hotline/ops/party/ceremony"
 	"example.org/hotline/testnet/network"
 )
 
@@ -245,8 +244,7 @@ func WriteBackdatedLog(ctx context.Context, w *network.Network, entryCount uint6
 }
 
 // seedRaftState initialises the node's Raft group with a ledger state, after replacing its tree and
-// time by those of the synthetic log. All entries count as verified, as on a node that had been
-// running all along.
+// time by those of the synthetic log.
 func seedRaftState(n *network.Node, state []byte, tree tlog.Frontier, at hotline.Time) error {
 	var fields map[string]cbor.RawMessage
 	err := cbor.Unmarshal(state, &fields)
@@ -260,8 +258,14 @@ func seedRaftState(n *network.Node, state []byte, tree tlog.Frontier, at hotline
 	if state, err = cbor.Marshal(fields); err != nil {
 		return err
 	}
+	return seedRaft(n, state, tree.Size)
+}
+
+// seedRaft initialises the node's Raft group with a ledger state. All entries count as verified, as
+// on a node that had been running all along.
+func seedRaft(n *network.Node, state []byte, entries uint64) error {
 	verified := store.OpenNumber(filepath.Join(network.DataDir(n), "verified"))
-	verified.Store(tree.Size)
+	verified.Store(entries)
 	return errors.Join(verified.Save(), replica.Seed(filepath.Join(network.DataDir(n), "raft"),
 		replica.Server{ID: n.Name, Address: n.Addr}, bytes.NewReader(state), slog.New(slog.DiscardHandler)))
 }
@@ -269,8 +273,7 @@ func seedRaftState(n *network.Node, state []byte, tree tlog.Frontier, at hotline
 // symlinkExport makes a directory that serves as an earlier export, without a second copy of the
 // log.
 func symlinkExport(n *network.Node, dir string, c tlog.Checkpoint) error {
-	file := filepath.Join(network.FolderOf(network.PartyOf(n)), ceremony.GroupDir, keys.PurposeLog+ceremony.KeyExt)
-	key, err := keys.Load(file, keys.PurposeLog, []byte(network.Passphrase))
+	key, err := loadLogKey(network.PartyOf(n))
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -15,6 +16,24 @@ func (r *Report) WriteTable(out io.Writer) error {
 		fmt.Fprintf(out, ", statements of %d bytes", r.Statement)
 	}
 	fmt.Fprint(out, "\n\n")
+	if err := errors.Join(r.writeFigures(out), r.writeCommands(out)); err != nil {
+		return err
+	}
+	if r.Quick {
+		fmt.Fprint(out, "--quick: counts are far too small for any of these figures to mean something\n")
+	}
+	for _, note := range r.Notes {
+		if _, err := fmt.Fprintf(out, "- %s\n", note); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Report) writeFigures(out io.Writer) error {
+	if len(r.Figures) == 0 {
+		return nil
+	}
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprint(t, "figure\tmedian\tmin\tmax\tunit\tfloor\tratio\ton\n")
 	for i := range r.Figures {
@@ -30,14 +49,6 @@ func (r *Report) WriteTable(out io.Writer) error {
 		return err
 	}
 	fmt.Fprint(out, "\nmedian, min and max are over the repeats; a ratio tells how many times worse a figure is than its floor\n")
-	if r.Quick {
-		fmt.Fprint(out, "--quick: counts are far too small for any of these figures to mean something\n")
-	}
-	for _, note := range r.Notes {
-		if _, err := fmt.Fprintf(out, "- %s\n", note); err != nil {
-			return err
-		}
-	}
 	return nil
 }
 

@@ -89,6 +89,12 @@ func loopbackBytes() (int64, error) {
 // resetPeakMemory resets the kernel's peak memory of this process.
 func resetPeakMemory() error { return os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
 
+// peakMemory returns the most memory that a running process has had, in bytes, or else 0.
+func peakMemory(pid int) (peak int64) {
+	_ = readProcFields(fmt.Sprintf("/proc/%d/status", pid), map[string]*int64{"VmHWM": &peak})
+	return peak
+}
+
 // loadAverage returns the load of the last minute, or -1 if it cannot be read.
 func loadAverage() float64 {
 	load := -1.0

@@ -158,6 +158,9 @@ type Letter struct {
 	Issued      hotline.Time // time of issue; 0 means now
 	TLP         hotline.TLP  // 0 means AMBER
 	Reason      hotline.Code
+	Requests    []hotline.Request
+	Outcomes    []hotline.Outcome
+	Confirms    hotline.Confirmation
 }
 
 // Sign makes the ACTUAL statement of a letter, seals its body to every reader, and signs it. With a
@@ -171,7 +174,8 @@ func (o *Officer) Sign(l Letter) (*hotline.Statement, error) {
 		Directory: directory.Number,
 		Case:      l.Case, Re: l.Re, Issued: at, Detected: l.Detected, Assessed: l.Assessed, Verdict: l.Verdict,
 		Notify: l.Notify, Answers: l.Answers,
-		Disposition: l.Disposition, Reason: l.Reason}
+		Disposition: l.Disposition, Reason: l.Reason, Requests: l.Requests, Outcomes: l.Outcomes,
+		Confirms: l.Confirms}
 	if l.With != nil {
 		h.Authors = append(h.Authors, l.With.key.Public().ID())
 	}
