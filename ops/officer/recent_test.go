@@ -51,9 +51,18 @@ func (l *shortLog) Handle(_ context.Context, _ desk.Officer, r *desk.Request, se
 			}
 		}
 		return hotline.Refuse(hotline.CodeNotFound, "no statement has this id")
+	case r.Bodies != nil:
+		return hotline.Refuse(hotline.CodeNotFound, "an archive has no such request")
 	}
 	v := &desk.InboxView{}
 	for _, x := range slices.Backward(l.list) {
+		if r.Inbox != nil && r.Inbox.Before != 0 && x.Item.Index >= r.Inbox.Before {
+			continue
+		}
+		if r.Inbox != nil && uint64(len(v.Items)) == r.Inbox.Limit {
+			v.More = true
+			break
+		}
 		v.Items = append(v.Items, x.Item)
 	}
 	return send(&desk.Reply{Inbox: v})

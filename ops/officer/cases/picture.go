@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
+	"example.org/hotline/ops/officer/query"
 	"example.org/hotline/ops/officer/seq"
 	"example.org/hotline/ops/officer/words"
 )
@@ -75,24 +76,21 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 }
 
 // readLoggedHitSummaries summarises the sensor hits behind the ACTUAL detections and inquiries that
-// we have logged since the given time.
+// we have logged since the given time. It reads on to the end of the log, because an officer may
+// adopt a hit or assess a case long after its week.
 func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 	since hotline.Time) (detected, asked []hitSummary, err error) {
 	assessed := map[hotline.CaseID][]uint16{}
 	kinds := []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindInquiry}
-	err = s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: kinds, Since: since}, func(it *desk.InboxItem) (bool, error) {
-		if it.Time < since || it.From != s.Party() || it.Status != hotline.Actual || !slices.Contains(kinds, it.Kind) {
-			return it.Time >= since, nil
+	err = s.Conn.ForEachInPeriod(ctx, kinds, query.Period{Since: since}, func(logged query.Logged) error {
+		st, body := logged.Statement, logged.Body
+		if st.Header.From != s.Party() || st.Header.Status != hotline.Actual {
+			return nil
 		}
-		v, st, body, err := s.Read(ctx, it.ID.String())
-		if err != nil {
-			return false, err
+		if body == nil {
+			return s.explainUncountable(ctx, st.ID)
 		}
 		switch b := body.(type) {
-		case nil:
-			return false, fault.Say(hotline.CodeUnreadable,
-				"hotline documents lists the roles: ask an officer who reads bodies",
-				"not-countable", "id", it.ID.Short(), "why", prose.OneLine(v.Unreadable))
 		case *hotline.Assessment:
 			if _, newer := assessed[*st.InCase()]; !newer {
 				assessed[*st.InCase()] = b.Facts.Sectors
@@ -109,9 +107,19 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 				asked = append(asked, hitSummary{EventCount: t, sources: b.Networks})
 			}
 		}
-		return true, nil
+		return nil
 	})
 	return detected, asked, err
+}
+
+// explainUncountable asks the group why a body of ours cannot be read, and returns the failure.
+func (s *Reader) explainUncountable(ctx context.Context, id hotline.ID) error {
+	v, _, _, err := s.Read(ctx, id.String())
+	if err != nil {
+		return err
+	}
+	return fault.Say(hotline.CodeUnreadable, "hotline documents lists the roles: ask an officer who reads bodies",
+		"not-countable", "id", id.Short(), "why", prose.OneLine(v.Unreadable))
 }
 
 // Pictures returns the newest picture of each party about a week, with our party. Picture is nil

@@ -123,14 +123,13 @@ func (s *Connection) OpenEntries(ctx context.Context, entries []*history.Entry) 
 func (s *Connection) FetchSearchCacheKey(ctx context.Context) ([]byte, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
 		func(r *desk.Reply) *desk.CacheKeyView { return r.CacheKey })
-	if err == nil {
-		return v.Key, nil
-	}
-	switch hotline.Code(fault.Explain(err).Code) {
-	case hotline.CodeDenied, hotline.CodeNotFound:
+	switch {
+	case lacksBodies(err):
 		return nil, nil
+	case err != nil:
+		return nil, err
 	}
-	return nil, err
+	return v.Key, nil
 }
 
 // FetchBodies returns one page of statements with their bodies.
