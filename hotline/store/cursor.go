@@ -2,24 +2,22 @@ package store
 
 import (
 	"iter"
+	"slices"
 
+	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 )
 
-// bundleSize is the number of entries in one file of the log.
-const bundleSize = 256
+// cursorBundles is the number of bundles that a Cursor keeps: two adjacent ones for the entries
+// that a request walks through, and two for those that they refer to.
+const cursorBundles = 4
 
 // Cursor reads many entries that lie close together. Reading one old entry means opening its bundle
 // and verifying its hash tiles, so a Cursor keeps the bundles that it read last. It serves one
 // request, and is not safe for concurrent use.
 type Cursor struct {
 	Store   *Store
-	bundles [2]bundle // indexed by bundle number modulo 2, so that two adjacent bundles fit
-}
-
-type bundle struct {
-	first   uint64
-	entries [][]byte
+	bundles []*tlog.Bundle // the most recently used last
 }
 
 // ReadEntry decodes entry i.
@@ -27,20 +25,31 @@ func (c *Cursor) ReadEntry(i uint64) (*hotline.Entry, any, error) {
 	if a := c.Store.Recent(i); a != nil && i < c.Store.Size() {
 		return hotline.DecodeEntry(a.Result.Entries[i-a.Result.First]) // its bundle may hold megabytes
 	}
-	b, first := &c.bundles[i/bundleSize%2], i-i%bundleSize
-	if b.entries == nil || b.first != first {
-		*b = bundle{first, make([][]byte, 0, bundleSize)}
-		for raw, err := range c.Store.Entries(first, first+bundleSize) {
-			if err != nil {
-				break // if entry i itself is unreadable, reading it alone below reports that
-			}
-			b.entries = append(b.entries, raw)
+	if b := c.bundleOf(i); b != nil {
+		if raw, err := b.Entry(i); err == nil {
+			return hotline.DecodeEntry(raw)
 		}
 	}
-	if i-first < uint64(len(b.entries)) {
-		return hotline.DecodeEntry(b.entries[i-first])
+	return ReadEntry(c.Store, i) // which also reports any damage
+}
+
+// bundleOf returns the bundle with entry i, or nil if that is unfinished or cannot be read.
+func (c *Cursor) bundleOf(i uint64) *tlog.Bundle {
+	at := slices.IndexFunc(c.bundles, func(b *tlog.Bundle) bool { return b.Holds(i) })
+	if at >= 0 {
+		b := c.bundles[at]
+		c.bundles = append(slices.Delete(c.bundles, at, at+1), b)
+		return b
 	}
-	return ReadEntry(c.Store, i)
+	b, _ := c.Store.files.ReadBundle(i)
+	if b == nil {
+		return nil
+	}
+	if len(c.bundles) == cursorBundles {
+		c.bundles = slices.Delete(c.bundles, 0, 1)
+	}
+	c.bundles = append(c.bundles, b)
+	return b
 }
 
 // Statement returns the statement at entry i, like [Store.Statement] but through the cursor's

@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"reflect"
 	"testing"
@@ -19,7 +20,7 @@ import (
 func TestCursorAgreesWithTheStore(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "cursor"), hotlinetest.NewParty("XB", "cursor")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
-	const at, last = hotlinetest.Epoch, 2*bundleSize + 2
+	const at, last = hotlinetest.Epoch, 2*readBatch + 2
 	j := hotlinetest.NewJournal(a, at)
 	for i := range uint64(last) {
 		if i%100 == 0 { // entries 1, 101, 201 and so on
@@ -42,8 +43,7 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 	}
 	defer s.Close()
 	c := &Cursor{Store: s}
-	// The first and the third bundle share a slot of the cursor.
-	for _, i := range []uint64{last, 2, 2 * bundleSize, bundleSize, bundleSize - 1, 2*bundleSize - 1, 1} {
+	for _, i := range []uint64{last, 2, 2 * readBatch, readBatch, readBatch - 1, 2*readBatch - 1, 1} {
 		got, _, _, err := c.Statement(i)
 		want, _, _, wantErr := s.Statement(i)
 		if err != nil || wantErr != nil || got.ID != want.ID {
@@ -82,6 +82,18 @@ func TestCursorAgreesWithTheStore(t *testing.T) {
 		}
 		if err := s.BuildIndex(t.Context()); err != nil {
 			t.Fatal(err)
+		}
+	}
+
+	// A changed or missing entry is never returned.
+	path := filepath.Join(dir, "ledger", "tile", "entries", "000")
+	data, err := os.ReadFile(path)
+	must(t, err)
+	data[len(data)-1] ^= 1
+	for _, damaged := range [][]byte{data, data[:len(data)-1]} {
+		must(t, os.WriteFile(path, damaged, 0o600))
+		if _, _, err := (&Cursor{Store: s}).ReadEntry(readBatch - 1); !errors.Is(err, tlog.ErrCorrupt) {
+			t.Errorf("a damaged bundle of %d bytes: %v", len(damaged), err)
 		}
 	}
 }

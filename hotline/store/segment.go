@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sort"
+	"sync/atomic"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -46,6 +47,9 @@ type segment struct {
 	from, to uint64
 	rows     int
 	file     *os.File
+	// pivots caches the rows with which binary searches begin, because a read costs more than all
+	// else in a lookup. The two rows that can follow pivots[n] are at 2n and 2n+1.
+	pivots [1 << 10]atomic.Pointer[row]
 }
 
 // segmentName is the format of a segment's file name: version, first entry, end and number of rows.
@@ -99,27 +103,99 @@ func (s *segment) decodeRow(i int, b []byte, readErr error) (row, error) {
 	return row{hotline.ID(b[:keySize]), binary.BigEndian.Uint64(b[keySize:])}, nil
 }
 
-func (s *segment) readRow(i int) (row, error) {
-	b := make([]byte, rowSize)
-	_, err := s.file.ReadAt(b, int64(i)*int64(rowSize))
-	return s.decodeRow(i, b, err)
+// windowRows is the number of adjacent rows that a lookup reads at once.
+const windowRows = 64
+
+// rowWindow holds the bytes of adjacent rows of a segment.
+type rowWindow struct {
+	*segment
+	first int
+	data  []byte
+}
+
+// readWindow reads the rows from..to-1, as far as the segment has them.
+func (s *segment) readWindow(from, to int) (rowWindow, error) {
+	w := rowWindow{segment: s, first: max(from, 0)}
+	w.data = make([]byte, (min(to, s.rows)-w.first)*rowSize)
+	if _, err := s.file.ReadAt(w.data, int64(w.first)*int64(rowSize)); err != nil {
+		return w, &damageError{s, err}
+	}
+	return w, nil
+}
+
+func (w *rowWindow) has(i int) bool { return w.first <= i && i < w.first+len(w.data)/rowSize }
+
+func (w *rowWindow) row(i int) (row, error) {
+	return w.decodeRow(i, w.data[(i-w.first)*rowSize:], nil)
+}
+
+// readPivot returns row i, which a binary search reaches at the given node of its tree.
+func (s *segment) readPivot(node, i int) (row, error) {
+	cacheable := node < len(s.pivots)
+	if cacheable {
+		if r := s.pivots[node].Load(); r != nil {
+			return *r, nil
+		}
+	}
+	w, err := s.readWindow(i, i+1)
+	if err != nil {
+		return row{}, err
+	}
+	r, err := w.row(i)
+	if err == nil && cacheable {
+		s.pivots[node].Store(&r)
+	}
+	return r, err
+}
+
+// seek returns the number of the first row that is not below start, and a window around it.
+func (s *segment) seek(start row) (i int, w rowWindow, err error) {
+	low, high := 0, s.rows
+	for node := 1; high-low > windowRows; {
+		middle := (low + high) / 2
+		r, err := s.readPivot(node, middle)
+		if err != nil {
+			return 0, w, err
+		}
+		node *= 2
+		if compareRows(r, start) >= 0 {
+			high = middle
+		} else {
+			low = middle + 1
+			node++
+		}
+	}
+
+	if w, err = s.readWindow(low-1, high+1); err != nil {
+		return 0, w, err
+	}
+	i = low + sort.Search(high-low, func(n int) bool {
+		r, failed := w.row(low + n)
+		err = cmp.Or(err, failed)
+		return err != nil || compareRows(r, start) >= 0
+	})
+	return i, w, err
 }
 
 // walkRows calls visit for the rows from start upwards (direction 1), or for those below start
 // downwards (direction -1), until visit returns false.
-func (s *segment) walkRows(start row, direction int, visit func(row) bool) (err error) {
-	i := sort.Search(s.rows, func(i int) bool {
-		r, failed := s.readRow(i)
-		err = cmp.Or(err, failed)
-		return err != nil || compareRows(r, start) >= 0
-	})
-	for i += min(direction, 0); err == nil && 0 <= i && i < s.rows; i += direction {
-		var r row
-		if r, err = s.readRow(i); err == nil && !visit(r) {
-			break
+func (s *segment) walkRows(start row, direction int, visit func(row) bool) error {
+	i, w, err := s.seek(start)
+	if err != nil {
+		return err
+	}
+	for i += min(direction, 0); 0 <= i && i < s.rows; i += direction {
+		if !w.has(i) {
+			far := i + direction*windowRows
+			if w, err = s.readWindow(min(i, far), max(i, far)+1); err != nil {
+				return err
+			}
+		}
+		if r, err := w.row(i); err != nil || !visit(r) {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // segmentCursor reads a segment from its first row to its last.
