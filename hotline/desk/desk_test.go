@@ -208,7 +208,7 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 		"status": "A1 L1 O1 R1 T1 U1", "documents": "A1 L1 O1 P1 R1 T1 U1", "inbox": "A1 L1 O1 P1 R1 T1 U1",
 		"show": "A1 L1 O1 P1 R1 T1 U1", "proof": "A1 L1 O1 R1 T1 U1", "watch": "A1 L1 O1 R1 T1 U1", "ladder": "A1 L1 O1 R1 T1 U1",
 		"build": "A1 L1 O1 P1 R1 T1 U1", "ready": "A1 L1 O1 R1 T1 U1", "duties": "A1 L1 O1 R1 T1 U1",
-		"suspend": "A1", "bodies": "A1 L1 O1 R1", "cachekey": "A1 L1 O1 R1",
+		"suspend": "A1", "bodies": "A1 L1 O1 P1 R1", "cachekey": "A1 L1 O1 R1",
 		"paths": "A1 L1 O1 R1 T1 U1", "publish": "A1 T1", "submit": "A1 L1 O1 R1 T1", "draft": "A1 L1 O1 R1",
 		"drafts": "A1 L1 O1 R1", "withdraw": "A1 L1 O1 R1", "take": "A1 L1 O1 R1",
 		"note": "A1 L1 O1 R1", "notes": "A1 L1 O1 R1",

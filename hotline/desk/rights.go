@@ -77,9 +77,9 @@ var everybody = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bo
 // drafting lists the roles that may sign as one of two authors.
 var drafting = []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority}
 
-// saving lists the roles that may fetch files: all that read bodies. The node applies a reader's
+// readingBodies lists the roles that may fetch bodies and files. The node applies a reader's
 // ceiling.
-var saving = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bool {
+var readingBodies = slices.DeleteFunc(slices.Clone(reading), func(r hotline.Role) bool {
 	return !slices.Contains(drafting, r) && r.Ceiling() == 0
 })
 
@@ -123,10 +123,10 @@ var rights = []accessRule{
 	{"outgoing", carrying, streams},
 	{"incoming", carrying, writes},
 	{"keep", drafting, writes},
-	{"piece", saving, reads},
-	{"bodies", drafting, reads},
+	{"piece", readingBodies, reads},
+	{"bodies", readingBodies, reads},
 	{"cachekey", drafting, reads},
-	{"files", saving, streams},
+	{"files", readingBodies, streams},
 	{"backup", []hotline.Role{hotline.Authority, hotline.Technician}, streams},
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // BodiesRequest requests statements with their opened bodies, newest first, for the search index on
-// an officer's machine (SPEC §12.3).
+// an officer's machine (SPEC §12.3), or for a program that copies the log.
 type BodiesRequest struct {
 	Kinds []hotline.Kind `cbor:"1,keyasint"`
 	From  uint64         `cbor:"2,keyasint,omitempty"` // only entries from this index on

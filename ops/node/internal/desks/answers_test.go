@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/attention"
 	"example.org/hotline/ops/node/internal/board"
 	"example.org/hotline/ops/node/internal/group"
@@ -113,6 +114,35 @@ func TestBodiesComeInPages(t *testing.T) {
 	})
 }
 
+// Promise: a reader gets exactly the bodies within its ceiling, and no acknowledgement of a
+// stricter statement.
+func TestReaderGetsOnlyBodiesWithinItsCeiling(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		a := newAnswering(t, w, w.Alone())
+		labels := map[uint64]hotline.TLP{}
+		for label := hotline.TLPRed; label <= hotline.TLPClear; label++ {
+			text := w.B.Text(nodetest.Now(), "XA", "words", func(h *hotline.Header) { h.TLP = label })
+			labels[a.node.Receive(text)] = label
+			ack := w.A.Acknowledgement(nodetest.Now(), text, func(h *hotline.Header) { h.TLP = hotline.TLPClear })
+			labels[a.node.Submit(ack)] = label
+		}
+
+		r := &desk.BodiesRequest{Kinds: []hotline.Kind{hotline.KindText, hotline.KindAcknowledgement}}
+		for _, role := range hotline.Roles {
+			if role.Ceiling() == 0 {
+				continue
+			}
+			page := a.ask(desk.Officer{Roles: []hotline.Role{role}}, &desk.Request{Bodies: r}, "")[0].Bodies
+			for index, label := range labels {
+				given := slices.ContainsFunc(page.Items, func(b desk.BodyView) bool { return b.Index == index })
+				if given != (label >= role.Ceiling()) {
+					t.Errorf("%s, entry %d under %s: given %t", role, index, label, given)
+				}
+			}
+		}
+	})
+}
+
 // Promise: a node that lacks history gives no list that would look complete, and shows a reader
 // nothing whose label it cannot check.
 func TestLaggingNodeGivesNoPartialList(t *testing.T) {
@@ -124,10 +154,11 @@ func TestLaggingNodeGivesNoPartialList(t *testing.T) {
 		a.ask(liaison, &desk.Request{Bodies: new(desk.BodiesRequest)}, hotline.CodeBusy)
 		a.ask(liaison, &desk.Request{Events: new(desk.EventsRequest)}, hotline.CodeBusy)
 		reader := &desk.Officer{Roles: []hotline.Role{hotline.ReaderAmber}}
-		if visible, err := mayLearnOf(lagging, reader, w.B.Text(nodetest.Now(), "XA", "words"), true); visible || err == nil {
+		log := &store.Cursor{Store: lagging}
+		if visible, err := mayLearnOf(log, reader, w.B.Text(nodetest.Now(), "XA", "words"), true); visible || err == nil {
 			t.Errorf("visible is %v: %v", visible, err)
 		}
-		if _, err := findByID(lagging, a.alert.ID); hotline.CodeOf(err) != hotline.CodeBusy {
+		if _, err := findByID(log, a.alert.ID); hotline.CodeOf(err) != hotline.CodeBusy {
 			t.Errorf("a statement that the node lacks: %v", err)
 		}
 	})

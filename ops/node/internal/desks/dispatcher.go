@@ -186,7 +186,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Gather != nil:
 		return d.Reader.gather(ctx, who, r.Gather, send)
 	case r.Bodies != nil:
-		return d.Reader.listDecryptedBodies(ctx, r.Bodies, send)
+		return d.Reader.listDecryptedBodies(ctx, who, r.Bodies, send)
 	case r.CacheKey != nil:
 		return d.Reader.sendSearchCacheKey(who, r.CacheKey, send)
 	case r.Documents != nil:

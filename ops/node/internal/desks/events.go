@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/store"
 )
 
 const (
@@ -72,24 +73,30 @@ func (ev *Events) listEvents(ctx context.Context, who *desk.Officer, r *desk.Eve
 	ctx, cancel := context.WithTimeout(ctx, eventsWait)
 	defer cancel()
 	v := &desk.EventsView{Next: r.After}
+	reader := &eventReader{log: &store.Cursor{Store: ev.Store}, who: who}
 	for {
 		size := ev.Store.Size()
+		reader.sent = map[uint64]*subject{} // a later entry can make a label stricter
+		var last []byte
 		for raw, err := range ev.Store.Entries(next, size) {
 			if err != nil {
 				return err
 			}
-			e, err := ev.eventForEntry(who, raw)
+			e, err := reader.eventForEntry(next, raw)
 			if err != nil {
 				return err
 			}
-			v.Next = log.pointingAtEntry(next, raw).String()
 			if e != nil {
-				e.Index, e.Cursor = next, v.Next
+				e.Index, e.Cursor = next, log.pointingAtEntry(next, raw).String()
 				v.Events = append(v.Events, *e)
 			}
+			last = raw
 			if next++; len(v.Events) == maxEvents || ctx.Err() != nil {
 				break
 			}
+		}
+		if last != nil {
+			v.Next = log.pointingAtEntry(next-1, last).String()
 		}
 		if v.More = next < size; v.More || len(v.Events) > 0 || !r.Wait || !ev.Store.Await(ctx, next+1) {
 			return send(&desk.Reply{Events: v})
@@ -123,40 +130,59 @@ func (ev *Events) indexAfterCursor(ourLog cursor, clientCursor string) (uint64, 
 		"the log has no entry %s: it was restored from an older backup, or the cursor is of another convention", c)
 }
 
+// eventReader makes the events of one request.
+type eventReader struct {
+	log *store.Cursor
+	who *desk.Officer
+	// sent holds our latest statements by their entries, because their receipts soon follow. The
+	// value is nil for a statement that gives this officer no event.
+	sent map[uint64]*subject
+}
+
+// maxSentKept limits eventReader.sent. It has room for a round of line tests to all parties.
+const maxSentKept = 2 * hotline.MaxParties
+
+// subject is the statement that an event is about, with the label that decides who may see it.
+type subject struct {
+	id     hotline.ID
+	header hotline.Header
+	inCase *hotline.CaseID
+	label  hotline.TLP
+	// aboveCeiling is set for a retraction of which the officer may learn, although it is too
+	// strict.
+	aboveCeiling bool
+}
+
 // eventForEntry returns the event of a log entry, or nil if it has none that the officer may see.
-func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, error) {
+func (r *eventReader) eventForEntry(index uint64, raw []byte) (*desk.Event, error) {
 	entry, content, err := hotline.DecodeEntry(raw)
 	if err != nil {
 		return nil, err
 	}
 	e := &desk.Event{Time: entry.Time}
-	var st *hotline.Statement // the statement that the event is about
+	var about *subject
 	switch c := content.(type) {
 	case *hotline.Sent:
 		e.Type = desk.EventAccepted
-		st, err = hotline.Parse(c.Statement)
+		about, err = r.parseSubject(c.Statement)
+		if len(r.sent) == maxSentKept {
+			clear(r.sent)
+		}
+		r.sent[index] = about
 	case *hotline.Received:
 		if c.Code != "" {
 			return nil, nil // a rejected statement has no event; our reject statement will have one
 		}
 		e.Type = desk.EventReceived
-		st, err = hotline.Parse(c.Statement)
+		about, err = r.parseSubject(c.Statement)
 	case *hotline.Brought:
 		e.Type = desk.EventReceived
-		st, err = hotline.Parse(c.Statement)
+		about, err = r.parseSubject(c.Statement)
 	case *hotline.Receipted:
 		e.Type, e.Peer = desk.EventSettled, entry.Parts.Receipt.Party
-		st, _, _, err = ev.Store.Statement(c.Index)
+		about, err = r.sentSubject(c.Index)
 	case *hotline.Due:
-		if c.Duty.Recurs() {
-			return nil, nil
-		}
-		e.Type, e.Duty, e.Peer, e.Due, e.Case = desk.EventDue, c.Duty, c.Peer, c.Due, entry.Scope.Case
-		e.Overdue, e.Office, e.Targets, e.Seat = c.Overdue, c.Office, c.Targets, c.Seat
-		st, err = findByID(ev.Store, c.Subject)
-		if err == nil && st == nil && (e.Case != nil || !c.Subject.IsZero()) && who.Ceiling() > hotline.TLPRed {
-			return nil, nil // its statement is not in this log, and may have had any label
-		}
+		return r.dueEvent(entry, c)
 	case *hotline.Document:
 		return documentPublishedEvent(entry.Time, c.Raw)
 	case *hotline.Genesis:
@@ -165,28 +191,82 @@ func (ev *Events) eventForEntry(who *desk.Officer, raw []byte) (*desk.Event, err
 		}
 		e.Type, e.Text = desk.EventRecovered, fmt.Sprintf("generation %d of the log begins: "+
 			"the end of the old log is not listed, and other parties may deliver statements again", c.Generation)
-	default:
+		return e, nil
+	}
+	return about.complete(e), err
+}
+
+func (r *eventReader) dueEvent(entry *hotline.Entry, c *hotline.Due) (*desk.Event, error) {
+	if c.Duty.Recurs() {
 		return nil, nil
 	}
-	if err != nil || st == nil {
-		return e, err
+	e := &desk.Event{Type: desk.EventDue, Time: entry.Time, Duty: c.Duty, Peer: c.Peer, Due: c.Due,
+		Case: entry.Scope.Case, Overdue: c.Overdue, Office: c.Office, Targets: c.Targets, Seat: c.Seat}
+	st, err := findByID(r.log, c.Subject)
+	switch {
+	case err != nil:
+		return nil, err
+	case st != nil:
+		about, err := r.subjectOf(st)
+		return about.complete(e), err
+	case (e.Case != nil || !c.Subject.IsZero()) && r.who.Ceiling() > hotline.TLPRed:
+		return nil, nil // its statement is not in this log, and may have had any label
 	}
-	h := &st.Header
-	if h.Kind == hotline.KindLineTest || h.Kind == hotline.KindLineReply {
+	return e, nil
+}
+
+func (r *eventReader) parseSubject(statement []byte) (*subject, error) {
+	st, err := hotline.Parse(statement)
+	if err != nil {
+		return nil, err
+	}
+	return r.subjectOf(st)
+}
+
+// sentSubject is subjectOf for our statement in an entry.
+func (r *eventReader) sentSubject(index uint64) (*subject, error) {
+	if about, ok := r.sent[index]; ok {
+		return about, nil
+	}
+	st, _, _, err := r.log.Statement(index)
+	if err != nil {
+		return nil, err
+	}
+	return r.subjectOf(st)
+}
+
+// subjectOf returns nil for a line test, and for a statement of which the officer may not learn.
+func (r *eventReader) subjectOf(st *hotline.Statement) (*subject, error) {
+	if st.Header.Kind == hotline.KindLineTest || st.Header.Kind == hotline.KindLineReply {
 		return nil, nil
 	}
-	if told, err := mayLearnOf(ev.Store, who, st, e.Type == desk.EventReceived || e.Type == desk.EventAccepted); !told {
+	label, err := labelOf(r.log, st)
+	if err != nil {
 		return nil, err
 	}
-	if e.TLP, err = labelOf(ev.Store, st); err != nil {
-		return nil, err
+	about := &subject{id: st.ID, header: st.Header, inCase: st.InCase(), label: label,
+		aboveCeiling: label < r.who.Ceiling()}
+	if about.aboveCeiling {
+		if told, err := mayLearnOf(r.log, r.who, st, true); !told {
+			return nil, err
+		}
 	}
-	e.ID, e.Kind, e.From, e.To, e.Case, e.Re = st.ID, h.Kind, h.From, h.To, st.InCase(), h.Re
-	e.Precedence, e.Status = h.Precedence, h.Status
+	return about, nil
+}
+
+// complete adds the statement to an event. It returns nil if s is nil, or if the officer may not
+// see that event.
+func (s *subject) complete(e *desk.Event) *desk.Event {
+	if s == nil || s.aboveCeiling && e.Type != desk.EventReceived && e.Type != desk.EventAccepted {
+		return nil
+	}
+	h := &s.header
+	e.ID, e.Kind, e.From, e.To, e.Case, e.Re = s.id, h.Kind, h.From, h.To, s.inCase, h.Re
+	e.Precedence, e.Status, e.TLP = h.Precedence, h.Status, s.label
 	if e.Type == desk.EventReceived {
 		e.Peer = h.From
 	}
-	return e, nil
+	return e
 }
 
 func documentPublishedEvent(at hotline.Time, document []byte) (*desk.Event, error) {

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/store"
 )
 
 // sendPiece answers a reader that may not have a file as if no node held it, so that the reader
@@ -56,7 +57,7 @@ func (d *Dispatcher) readerMayHave(who *desk.Officer, file hotline.ID) (bool, er
 		if err != nil {
 			return false, err
 		}
-		if visible, err := maySee(d.Store, who, st); !visible {
+		if visible, err := maySee(&store.Cursor{Store: d.Store}, who, st); !visible {
 			return false, err
 		}
 	}

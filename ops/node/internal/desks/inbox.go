@@ -69,7 +69,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			continue
 		}
 		if r.Strict {
-			label, err := labelOf(rd.Store, st)
+			label, err := labelOf(log, st)
 			if err != nil {
 				return err
 			}
@@ -78,7 +78,7 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			}
 		}
 		received, _ := content.(*hotline.Received)
-		if visible, err := mayLearnOf(rd.Store, who, st, received == nil || received.Code == ""); err != nil {
+		if visible, err := mayLearnOf(log, who, st, received == nil || received.Code == ""); err != nil {
 			return err
 		} else if visible {
 			it := rd.buildInboxItem(log.EntriesWithContentAfter(i), i, st, e, content)

@@ -10,7 +10,7 @@ import (
 
 // maySee reports whether an officer may learn anything of a statement. Every request that is open
 // to readers asks here before it lists, shows or announces one.
-func maySee(log *store.Store, who *desk.Officer, st *hotline.Statement) (bool, error) {
+func maySee(log *store.Cursor, who *desk.Officer, st *hotline.Statement) (bool, error) {
 	if who.Ceiling() <= hotline.TLPRed {
 		return true, nil
 	}
@@ -20,7 +20,7 @@ func maySee(log *store.Store, who *desk.Officer, st *hotline.Statement) (bool, e
 
 // mayLearnOf is maySee for lists and events. An accepted retraction above a reader's ceiling may
 // concern a statement that the reader has seen, so the reader must learn of it.
-func mayLearnOf(log *store.Store, who *desk.Officer, st *hotline.Statement, accepted bool) (bool, error) {
+func mayLearnOf(log *store.Cursor, who *desk.Officer, st *hotline.Statement, accepted bool) (bool, error) {
 	h := &st.Header
 	visible, err := maySee(log, who, st)
 	if visible || err != nil || h.Kind != hotline.KindRetract || !accepted {
@@ -39,12 +39,12 @@ const maxSameBody = 16
 
 // labelOf is desk.LabelOf over our log. If the sender has signed the same sealed body under several
 // labels, the strictest governs.
-func labelOf(log *store.Store, st *hotline.Statement) (hotline.TLP, error) {
+func labelOf(log *store.Cursor, st *hotline.Statement) (hotline.TLP, error) {
 	label, err := desk.LabelOf(st, func(id hotline.ID) (*hotline.Statement, error) { return findByID(log, id) })
 	if err != nil || label == hotline.TLPRed {
 		return label, err
 	}
-	others, all, err := log.FindSameBody(st, maxSameBody)
+	others, all, err := log.Store.FindSameBody(st, maxSameBody)
 	if err != nil || !all {
 		return hotline.TLPRed, cmp.Or(err, errIndexing)
 	}
@@ -58,11 +58,11 @@ var errIndexing = hotline.Refuse(hotline.CodeBusy, "this node still indexes its 
 
 // findByID returns the logged statement with this id, or nil if there is none: not every duty is
 // about a statement.
-func findByID(log *store.Store, id hotline.ID) (*hotline.Statement, error) {
+func findByID(log *store.Cursor, id hotline.ID) (*hotline.Statement, error) {
 	if id.IsZero() {
 		return nil, nil
 	}
-	switch i, found, all := log.Find(id); {
+	switch i, found, all := log.Store.Find(id); {
 	case found:
 		st, _, _, err := log.Statement(i)
 		return st, err

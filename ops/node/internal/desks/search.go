@@ -11,7 +11,8 @@ import (
 
 // listDecryptedBodies sends one page of statements with their opened bodies. It leaves out the
 // progress of delivery, which is what makes inbox and show too slow for reading a whole log.
-func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest, send sendFunc) error {
+func (rd *Reader) listDecryptedBodies(ctx context.Context, who *desk.Officer, r *desk.BodiesRequest,
+	send sendFunc) error {
 	if err := rd.requireFullHistory(); err != nil {
 		return err
 	}
@@ -33,7 +34,7 @@ func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest
 			if full() {
 				return send(&desk.Reply{Bodies: page})
 			}
-			item, err := rd.decryptedBodyView(log, i)
+			item, err := rd.decryptedBodyView(who, log, i)
 			if err != nil {
 				return err
 			}
@@ -53,16 +54,20 @@ func (rd *Reader) listDecryptedBodies(ctx context.Context, r *desk.BodiesRequest
 	return send(&desk.Reply{Bodies: page})
 }
 
-// decryptedBodyView returns the statement at entry i, or nil if we rejected it. A body that does
-// not open is left out, and the officer's machine counts it as unreadable.
-func (rd *Reader) decryptedBodyView(log *store.Cursor, i uint64) (*desk.BodyView, error) {
+// decryptedBodyView returns the statement at entry i, or nil if we rejected it or the officer may
+// not see it. A body that does not open is left out, and the officer's machine counts it as
+// unreadable. That machine also decodes each body, so the node need not.
+func (rd *Reader) decryptedBodyView(who *desk.Officer, log *store.Cursor, i uint64) (*desk.BodyView, error) {
 	st, e, content, err := log.Statement(i)
 	if c, ok := content.(*hotline.Received); err != nil || ok && c.Code != "" {
 		return nil, err
 	}
+	if visible, err := maySee(log, who, st); !visible {
+		return nil, err
+	}
 	item := &desk.BodyView{Index: i, Time: e.Time, Raw: st.Raw}
 	if sealed := st.SealedPart(); sealed != nil {
-		if blind, body, err := rd.Keys.OpenStatement(sealed); err == nil {
+		if blind, body, err := rd.Keys.Group.OpenSealed(sealed); err == nil {
 			item.Body, item.Blind = body, blind[:]
 		}
 	}

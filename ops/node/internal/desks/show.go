@@ -156,7 +156,7 @@ func (rd *Reader) statementView(who *desk.Officer, log *store.Cursor, cases case
 	if err != nil {
 		return nil, err
 	}
-	if visible, err := maySee(rd.Store, who, st); err != nil {
+	if visible, err := maySee(log, who, st); err != nil {
 		return nil, err
 	} else if !visible {
 		return nil, hotline.Refuse(hotline.CodeDenied, "%s reads up to %s, and this statement has a stricter label",
