@@ -164,6 +164,33 @@ func TestLaggingNodeGivesNoPartialList(t *testing.T) {
 	})
 }
 
+// Promise: a list since a time has all of that time, and says "more" only if that time has more.
+func TestListEndsWithItsPeriod(t *testing.T) {
+	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
+		a := newAnswering(t, w, w.Alone())
+		list := func(since hotline.Time, limit uint64) *desk.InboxView {
+			r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindText}, Since: since, Limit: limit}
+			return a.ask(liaison, &desk.Request{Inbox: &r}, "")[0].Inbox
+		}
+		for range 3 {
+			time.Sleep(time.Second)
+			a.node.Receive(w.B.Text(nodetest.Now(), "XA", "words"))
+		}
+		second := list(0, 3).Items[1].Time
+
+		for _, c := range []struct {
+			since       hotline.Time
+			limit, want uint64
+			more        bool
+		}{{second, 1, 1, true}, {second, 2, 2, false}, {second, 3, 2, false}, {second + 1, 3, 1, false},
+			{1, 3, 3, false}, {nodetest.Now() + 1000, 3, 0, false}} {
+			if v := list(c.since, c.limit); uint64(len(v.Items)) != c.want || v.More != c.more {
+				t.Errorf("%+v: %d items, more: %v", c, len(v.Items), v.More)
+			}
+		}
+	})
+}
+
 // Promise: a node stops answering at whichever reply a desk has gone.
 func TestAnswerEndsWithItsDesk(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {

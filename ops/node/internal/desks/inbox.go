@@ -22,24 +22,32 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		return err
 	}
 	view, began := &desk.InboxView{}, time.Now()
-	i, first := rd.Store.Size(), uint64(0)
+	i := rd.Store.Size()
 	if r.Before > 0 {
 		i = min(i, r.Before)
 	}
-	if r.Since > 0 {
-		first = store.FirstIndexSince(rd.Store, r.Since)
-	}
 	kinds, log := kindsMatchingRequest(r), &store.Cursor{Store: rd.Store}
+	// The list ends at the first entry that is too old. A search for that entry would read many.
+	isTooOld := func(index uint64) bool {
+		if r.Since == 0 {
+			return false
+		}
+		e, _, err := log.ReadEntry(index)
+		return err == nil && e.Time < r.Since
+	}
 	// Only a filtered request may get an empty partial list: older desks, which don't filter,
 	// cannot continue after one.
 	filtered := len(r.Kinds) > 0 || r.NoLineTests || r.InCases || r.Case != nil || r.Strict || who.Ceiling() != 0
 	// indexes of the matching entries that are found but not yet listed, newest first
 	var next []uint64
-	for rest := i; len(next) > 0 && next[0] >= first || len(next) == 0 && rest > first; {
+	for rest := i; len(next) > 0 || rest > 0 && !isTooOld(rest-1); {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 		full := uint64(len(view.Items)) == r.Limit
+		if full && len(next) > 0 && isTooOld(next[0]) {
+			break
+		}
 		if full && len(next) > 0 || (len(view.Items) > 0 || filtered) && time.Since(began) > inboxTimeout {
 			view.More = true
 			if filtered {
@@ -64,6 +72,9 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		st, e, content, err := log.Statement(i)
 		if err != nil {
 			return err
+		}
+		if e.Time < r.Since {
+			break
 		}
 		if r.Case != nil && (*st.InCase() != *r.Case || !slices.Contains(kinds, st.Header.Kind)) {
 			continue
