@@ -3,7 +3,6 @@ package cases
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"sync"
 
@@ -303,19 +302,28 @@ func (c *Index) File(id hotline.CaseID) CaseFile {
 	return copied
 }
 
-// Newest returns at most limit cases after the first skip ones, those with the newest statement
-// first, and the number of all cases.
-func (c *Index) Newest(skip, limit int) (list []CaseFile, total int) {
+// ChangedSince returns copies of the cases with a statement since a time, those with the newest
+// statement first. complete is false if they are more than limit.
+func (c *Index) ChangedSince(since hotline.Time, limit int) (list []CaseFile, complete bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	all := slices.SortedFunc(maps.Values(c.files), compareNewestFirst)
-	for _, f := range all[min(skip, len(all)):min(skip+limit, len(all))] {
+	var changed []*CaseFile
+	for _, f := range c.files {
+		if f.lastTime() >= since {
+			changed = append(changed, f)
+		}
+	}
+	slices.SortFunc(changed, compareNewestFirst)
+
+	for _, f := range changed[:min(limit, len(changed))] {
 		copied := *f
 		copied.Entries, copied.Complete = slices.Clone(f.Entries), f.Complete || c.from == 0
 		list = append(list, copied)
 	}
-	return list, len(all)
+	return list, len(changed) <= limit
 }
+
+func (f *CaseFile) lastTime() hotline.Time { return f.Entries[len(f.Entries)-1].Time }
 
 func (f *CaseFile) lastIndex() uint64 { return f.Entries[len(f.Entries)-1].Index }
 
@@ -330,6 +338,10 @@ type CaseFilter struct {
 	// Running holds the cases that are open because of a vote or a notice. The index has no bodies,
 	// and cannot tell.
 	Running []hotline.CaseID
+	// MarkedSince, unless it is 0, selects only the cases in Also, and those that have changed since
+	// then and may be disputed or late.
+	MarkedSince hotline.Time
+	Also        map[hotline.CaseID]bool
 }
 
 // CaseList is one page of the cases that match a filter.
@@ -351,14 +363,21 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 			f.Status != 0 && file.Entries[0].Status != f.Status {
 			continue
 		}
+		if f.MarkedSince != 0 && !f.Also[file.ID] && !c.mayBeMarkedSince(file, f.MarkedSince, owed[file.ID]) {
+			continue
+		}
 		open := slices.Contains(f.Running, file.ID) || c.isOpen(file, v, owed[file.ID])
 		if f.Open && !open || f.Ended && open {
 			continue
 		}
 		chosen = append(chosen, file)
 	}
-	slices.SortFunc(chosen, compareNewestFirst)
 	list := CaseList{Total: len(chosen), Whole: c.begun && c.from == 0}
+	if limit == 0 {
+		return list
+	}
+
+	slices.SortFunc(chosen, compareNewestFirst)
 	for _, file := range chosen[:min(limit, len(chosen))] {
 		x := summarize(c.bestFile(file), v, owed[file.ID])
 		if slices.Contains(f.Running, file.ID) {
@@ -368,6 +387,18 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 	}
 	return list
 }
+
+// mayBeMarkedSince reports false if a case has not changed since a time, or cannot have a mark. It
+// is much cheaper than a summary.
+func (c *Index) mayBeMarkedSince(f *CaseFile, since hotline.Time, owed []desk.DutyView) bool {
+	if c.keptLocked(f.ID) != nil {
+		return true // it may have statements that the index lacks
+	}
+	isMark := func(e CaseEntry) bool { return slices.Contains(markKinds, e.Kind) }
+	return f.lastTime() >= since && (owed != nil || slices.ContainsFunc(f.Entries, isMark))
+}
+
+var markKinds = history.MarkKinds()
 
 // summarize describes a case that has at least one statement. owed holds its open duties.
 func summarize(f *casefile.File, v casefile.Viewpoint, owed []desk.DutyView) words.CaseSummary {
@@ -409,7 +440,7 @@ func (c *Index) isOpen(f *CaseFile, v casefile.Viewpoint, owed []desk.DutyView) 
 	if owed != nil || c.keptLocked(f.ID) != nil {
 		return c.bestFile(f).Stage(v, classesOf(owed)) == casefile.Open
 	}
-	silent := v.Now > f.Entries[len(f.Entries)-1].Time+casefile.Silence
+	silent := v.Now > f.lastTime()+casefile.Silence
 	if f.stage == "" || f.stage == casefile.Open && silent {
 		f.stage = f.Read().Stage(v, nil)
 	}

@@ -26,9 +26,9 @@ const (
 	maxRecentCandidates = 4096
 )
 
-// Lister lists the cases of our log, as [Index.Newest] does.
+// Lister lists the cases of our log, as [Index.ChangedSince] does.
 type Lister interface {
-	Newest(skip, limit int) (list []CaseFile, total int)
+	ChangedSince(since hotline.Time, limit int) (list []CaseFile, complete bool)
 }
 
 // Recent keeps the recent cases that were read last, so that a screen which is drawn again and
@@ -97,9 +97,7 @@ func goesOnIn(open []board.AttackRow, id hotline.CaseID) bool {
 // readRecent reads the newest of the wanted cases that have changed since a time.
 func (s *Reader) readRecent(ctx context.Context, r *Recent, all Lister, since hotline.Time,
 	isWanted func(*CaseFile) bool) (read []*history.Case, complete bool) {
-	newest, total := all.Newest(0, maxRecentCandidates)
-	recent := slices.DeleteFunc(slices.Clone(newest), func(f CaseFile) bool { return f.Entries[len(f.Entries)-1].Time < since })
-	complete = len(recent) < len(newest) || len(newest) == total
+	recent, complete := all.ChangedSince(since, maxRecentCandidates)
 	index := &Index{files: map[hotline.CaseID]*CaseFile{}}
 	var ids []hotline.CaseID
 	for _, f := range recent {

@@ -278,7 +278,8 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 		func(it desk.Item) bool { return it.Cause != desk.CauseDirector })
 	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended,
 	// and of any open call or next step.
-	ended, _ := listCases(i, cases.CaseFilter{Ended: true}, hotline.MaxOpenCases)
+	candidates := cases.CaseFilter{Ended: true, MarkedSince: r.Now() - recentTalk, Also: s.casesInHand(i)}
+	ended, _ := listCases(i, candidates, hotline.MaxOpenCases)
 	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
 		return !s.hasAttack(c.ID) && s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
 	})
@@ -321,6 +322,28 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 		s.quote(x.TLP)
 		s.Conversations = append(s.Conversations, x)
 	}
+}
+
+// casesInHand returns the cases that have an attack, a call or a task.
+func (s *shift) casesInHand(i *session.Session) map[hotline.CaseID]bool {
+	ids := map[hotline.CaseID]bool{}
+	for _, x := range s.Attacks.Rows {
+		for _, a := range x.Rows {
+			ids[a.ID] = true
+		}
+	}
+	for _, call := range s.calls {
+		if call.Duty.Case != nil {
+			ids[*call.Duty.Case] = true
+		}
+	}
+	agenda := i.CurrentStatus().Agenda
+	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
+		if t.Case != nil {
+			ids[*t.Case] = true
+		}
+	}
+	return ids
 }
 
 // hasAttack reports whether a case has a row of its own among the attacks.
