@@ -90,7 +90,7 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	}
 	defer func() { err = w.CloseAndAttachLogTails(err) }()
 	r.node = w.Parties[0].Nodes[0]
-	if r.agedLog, err = WriteBackdatedLog(ctx, w, r.size, (*SyntheticLog).AddLineTests); err != nil {
+	if r.agedLog, err = writeBackdatedLog(ctx, w, r.size); err != nil {
 		return err
 	}
 	r.addFigure("index built from nothing", "ms", ToMilliseconds(r.indexing))

@@ -148,22 +148,29 @@ func (d *commandBench) warmUp(ctx context.Context, rows []command) error {
 	return awaitRest(ctx, d.node)
 }
 
-// awaitRest waits until the processes together use less than a fiftieth of a core.
+// awaitRest waits until the processes together have used less than a fiftieth of a core for three
+// seconds. After three minutes it takes their load for their rest.
 func awaitRest(ctx context.Context, pids ...int) error {
 	const pause = time.Second
-	for {
+	for seconds, quiet := 0, 0; seconds < 180 && quiet < 3; seconds++ {
 		spent, err := processorTimes(func() error {
 			timing.Sleep(ctx, pause)
 			return ctx.Err()
 		}, pids...)
+		if err != nil {
+			return err
+		}
+
 		var sum float64
 		for _, millis := range spent {
 			sum += millis
 		}
-		if err != nil || sum < ToMilliseconds(pause)/50 {
-			return err
+		quiet++
+		if sum >= ToMilliseconds(pause)/50 {
+			quiet = 0
 		}
 	}
+	return nil
 }
 
 // repeat returns the median cost of a row. A row that has used a second is not repeated further.

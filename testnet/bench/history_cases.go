@@ -147,8 +147,7 @@ func caseFacts(n int) hotline.Facts {
 }
 
 func caseText(n int) string {
-	return fmt.Sprintf("Case %d: a hijacked server attacks a portal. The provider was told, and keeps its logs. "+
-		"Un serveur attaque l'hôpital. Сервер атакует портал больницы. 服务器正在攻击医院。", n)
+	return fmt.Sprintf("Case %d: a hijacked server attacks a portal. The provider was told, and keeps its logs.", n)
 }
 
 // traffic returns observations whose sources differ for each n.

@@ -36,21 +36,20 @@ const (
 	watchRounds = 4 * (AgedParties - 1)
 )
 
-// SyntheticLog appends synthetic entries of an idle party to a log, bypassing the ledger, since
+// syntheticLog appends synthetic entries of an idle party to a log, bypassing the ledger, since
 // real signatures and decisions would take hours. The entries have the real form, mix and size.
 // Line tests are copies with a new time that share one tender and receipt per party, so an audit
 // would reject them.
-type SyntheticLog struct {
-	Net           *network.Network
-	Self          *network.Party
-	log           *tlog.Store
-	batch         [][]byte
-	At, step      hotline.Time
-	Rounds        int
-	appendEntries func(*SyntheticLog) // appends the next few entries
-	proofs        map[hotline.Party][]byte
-	copies        map[copyKey][]byte
-	err           error // the first error while generating entries
+type syntheticLog struct {
+	Net      *network.Network
+	Self     *network.Party
+	log      *tlog.Store
+	batch    [][]byte
+	At, step hotline.Time
+	Rounds   int
+	proofs   map[hotline.Party][]byte
+	copies   map[copyKey][]byte
+	err      error // the first error while generating entries
 }
 
 type copyKey struct {
@@ -61,15 +60,15 @@ type copyKey struct {
 // copyTime is the placeholder for the timestamp in a statement template.
 const copyTime hotline.Time = 0x0123456789ab
 
-func (a *SyntheticLog) keepFirstError(err error) {
+func (a *syntheticLog) keepFirstError(err error) {
 	if a.err == nil {
 		a.err = err
 	}
 }
 
-func (a *SyntheticLog) size() uint64 { return a.log.Size() + uint64(len(a.batch)) }
+func (a *syntheticLog) size() uint64 { return a.log.Size() + uint64(len(a.batch)) }
 
-func (a *SyntheticLog) AddEntry(t hotline.EntryType, peer *network.Party, content any) {
+func (a *syntheticLog) addEntry(t hotline.EntryType, peer *network.Party, content any) {
 	var salt [16]byte
 	_, _ = rand.Read(salt[:]) // crypto/rand.Read never returns an error
 	a.At += a.step
@@ -80,7 +79,7 @@ func (a *SyntheticLog) AddEntry(t hotline.EntryType, peer *network.Party, conten
 
 // placeholderProof returns a signed proof of realistic size, which is reused for all tenders and
 // receipts of a party.
-func (a *SyntheticLog) placeholderProof(p *network.Party) []byte {
+func (a *syntheticLog) placeholderProof(p *network.Party) []byte {
 	if a.proofs[p.Code] == nil {
 		c := hotline.Claims{Party: p.Code, Generation: 1, Statement: hotline.ID{1}, Index: 0x155555,
 			Time: a.At, Voters: 1}
@@ -94,7 +93,7 @@ func (a *SyntheticLog) placeholderProof(p *network.Party) []byte {
 
 // sign returns a signed statement with the status TEST. re is the statement that it answers, or
 // nil.
-func (a *SyntheticLog) sign(kind hotline.Kind, from, to *network.Party, at hotline.Time, re *hotline.ID) []byte {
+func (a *syntheticLog) sign(kind hotline.Kind, from, to *network.Party, at hotline.Time, re *hotline.ID) []byte {
 	c, key := a.Net.Documents.Convention(), network.KeyOf(from.Officer("L1"))
 	h := hotline.Header{Kind: kind, Status: hotline.Test, Precedence: hotline.Immediate, TLP: hotline.TLPAmber,
 		From: from.Code, To: []hotline.Party{to.Code}, Authors: []keys.ID{key.Public().ID()}, Re: re,
@@ -120,7 +119,7 @@ func (a *SyntheticLog) sign(kind hotline.Kind, from, to *network.Party, at hotli
 
 // copyWithCurrentTime returns a line test or reply with the log's current time, and so with a new
 // id. It patches a cached statement, because signing each one would be too slow.
-func (a *SyntheticLog) copyWithCurrentTime(kind hotline.Kind, from, to *network.Party, re *hotline.ID) []byte {
+func (a *syntheticLog) copyWithCurrentTime(kind hotline.Kind, from, to *network.Party, re *hotline.ID) []byte {
 	key := copyKey{kind, from.Code, to.Code}
 	if a.copies[key] == nil {
 		a.copies[key] = a.sign(kind, from, to, copyTime, re)
@@ -129,53 +128,53 @@ func (a *SyntheticLog) copyWithCurrentTime(kind hotline.Kind, from, to *network.
 	return bytes.Replace(a.copies[key], bigEndian(copyTime), bigEndian(a.At), 1)
 }
 
-// AddDeliveryEntries logs a statement as sent and receipted, or as received.
-func (a *SyntheticLog) AddDeliveryEntries(raw []byte, from, to *network.Party) {
+// addDeliveryEntries logs a statement as sent and receipted, or as received.
+func (a *syntheticLog) addDeliveryEntries(raw []byte, from, to *network.Party) {
 	sent := hotline.Sent{Sequences: []hotline.Sequence{{To: to.Code, N: a.size()}}, Directory: 1,
 		Convention: 1, Voters: 1}
 	if from != a.Self {
 		sender := hotline.SenderEntry{Time: a.At, Scope: hotline.PairScope(from.Code, to.Code), Sent: sent}
-		a.AddEntry(hotline.EntryReceived, from, &hotline.Received{Statement: raw, Sender: hotline.MustMarshal(&sender),
+		a.addEntry(hotline.EntryReceived, from, &hotline.Received{Statement: raw, Sender: hotline.MustMarshal(&sender),
 			Tender: a.placeholderProof(from), Voters: 1})
 		return
 	}
 	sent.Statement = raw
-	a.AddEntry(hotline.EntrySent, to, &sent)
-	a.AddEntry(hotline.EntryReceipted, to, &hotline.Receipted{Statement: hotline.ID{1}, Index: a.size() - 1,
+	a.addEntry(hotline.EntrySent, to, &sent)
+	a.addEntry(hotline.EntryReceipted, to, &hotline.Receipted{Statement: hotline.ID{1}, Index: a.size() - 1,
 		Tender: a.placeholderProof(from), Receipt: a.placeholderProof(to)})
 }
 
-// AddLineTests logs a line test in each direction, and now and then two acknowledged watch tests.
-func (a *SyntheticLog) AddLineTests() {
+// addLineTests logs a line test in each direction, and now and then two acknowledged watch tests.
+func (a *syntheticLog) addLineTests() {
 	a.Rounds++
 	peer := a.Net.Parties[1+a.Rounds%(len(a.Net.Parties)-1)]
-	a.AddEntry(hotline.EntryDue, peer, &hotline.Due{Duty: hotline.DutyLineTest, Peer: peer.Code, Due: a.At,
+	a.addEntry(hotline.EntryDue, peer, &hotline.Due{Duty: hotline.DutyLineTest, Peer: peer.Code, Due: a.At,
 		Clock: a.size(), Permille: hotline.Deadline, Office: "line"})
 	for _, ends := range [][2]*network.Party{{a.Self, peer}, {peer, a.Self}} {
 		from, to := ends[0], ends[1]
-		a.AddDeliveryEntries(a.copyWithCurrentTime(hotline.KindLineTest, from, to, nil), from, to)
-		a.AddDeliveryEntries(a.copyWithCurrentTime(hotline.KindLineReply, to, from, &hotline.ID{1}), to, from)
+		a.addDeliveryEntries(a.copyWithCurrentTime(hotline.KindLineTest, from, to, nil), from, to)
+		a.addDeliveryEntries(a.copyWithCurrentTime(hotline.KindLineReply, to, from, &hotline.ID{1}), to, from)
 		if a.Rounds%(watchRounds+1) != 0 {
 			continue
 		}
 		test, err := hotline.Parse(a.sign(hotline.KindWatchTest, from, to, a.At, nil))
 		if a.keepFirstError(err); err == nil {
-			a.AddDeliveryEntries(test.Raw, from, to)
-			a.AddDeliveryEntries(a.sign(hotline.KindAcknowledgement, to, from, a.At, &test.ID), to, from)
+			a.addDeliveryEntries(test.Raw, from, to)
+			a.addDeliveryEntries(a.sign(hotline.KindAcknowledgement, to, from, a.At, &test.ID), to, from)
 		}
 	}
 }
 
 // fillToSize appends synthetic entries until the log has entryCount entries. It returns the tree's
 // frontier, and a checkpoint of the log as it was a day earlier.
-func (a *SyntheticLog) fillToSize(ctx context.Context,
+func (a *syntheticLog) fillToSize(ctx context.Context,
 	entryCount uint64) (tree tlog.Frontier, dayBeforeEnd tlog.Checkpoint, err error) {
 	if a.log, err = tlog.Open(filepath.Join(network.DataDir(a.Self.Nodes[0]), "ledger")); err != nil {
 		return tree, dayBeforeEnd, err
 	}
 	for a.log.Size() < entryCount && a.err == nil {
 		for a.batch = a.batch[:0]; len(a.batch) < 1024 && a.size() < entryCount; {
-			a.appendEntries(a)
+			a.addLineTests()
 		}
 		a.batch = a.batch[:min(uint64(len(a.batch)), entryCount-a.log.Size())]
 		a.keepFirstError(ctx.Err())
@@ -203,10 +202,9 @@ func withStore(n *network.Node, f func(*store.Store) error) error {
 	return errors.Join(f(s), s.Close())
 }
 
-// WriteBackdatedLog writes a log of entryCount entries for the first party's only node: documents
-// and a ladder through the real ledger, then synthetic entries from appendEntries.
-func WriteBackdatedLog(ctx context.Context, w *network.Network, entryCount uint64,
-	appendEntries func(*SyntheticLog)) (*agedLog, error) {
+// writeBackdatedLog writes a log of entryCount entries for the first party's only node: documents
+// and a ladder through the real ledger, then synthetic entries.
+func writeBackdatedLog(ctx context.Context, w *network.Network, entryCount uint64) (*agedLog, error) {
 	p := w.Parties[0]
 	n, result := p.Nodes[0], new(agedLog)
 	g := &logGrower{node: n, author: p.Officer("A1"), at: network.Now() - hotline.Time(AgedSpan.Milliseconds())}
@@ -225,8 +223,8 @@ func WriteBackdatedLog(ctx context.Context, w *network.Network, entryCount uint6
 	if err != nil {
 		return nil, err
 	}
-	a := &SyntheticLog{Net: w, Self: p, At: g.at, step: (network.Now() - g.at) / hotline.Time(entryCount+32),
-		appendEntries: appendEntries, proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
+	a := &syntheticLog{Net: w, Self: p, At: g.at, step: (network.Now() - g.at) / hotline.Time(entryCount+32),
+		proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
 	if _, _, err := a.fillToSize(ctx, entryCount-min(agedTail, entryCount/2)); err != nil {
 		return nil, err
 	}
