@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
 )
 
 // Promise: a handover finds the cases of its shift, and does no work for each older case.
@@ -29,9 +30,11 @@ func TestHandoverSkipsOldCases(t *testing.T) {
 	add(now, hotline.KindInformation)
 	disputed := add(now, hotline.KindDispute)
 
+	viewpoint := casefile.Viewpoint{Self: "XA", Now: now, Convention: hotlinetest.Convention(
+		hotlinetest.Terms("crisis"), hotlinetest.NewParty("XA", "index"), hotlinetest.NewParty("XB", "index"))}
 	filter := CaseFilter{MarkedSince: now - oneDay, Also: map[hotline.CaseID]bool{called: true}}
 	allocations := testing.AllocsPerRun(1, func() {
-		list := index.List(casefile.Viewpoint{Self: "XA", Now: now}, filter, nil, hotline.MaxOpenCases).Cases
+		list := index.List(viewpoint, filter, nil, hotline.MaxOpenCases).Cases
 		if len(list) != 2 || list[0].ID != disputed || list[1].ID != called {
 			t.Fatalf("%d cases; want the disputed one, and the one with a call", len(list))
 		}
