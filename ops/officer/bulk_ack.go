@@ -121,7 +121,6 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 		all.Rows = append(all.Rows,
 			slices.DeleteFunc(waiting.Rows, func(x desk.DutyRow) bool { return !inCase(&x.Duty) })...)
 	}
-	inLogOrder := func(a, b *contentGroup) int { return cmp.Compare(a.item.Index, b.item.Index) }
 	none := fault.Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
 	r, err := s.prepareReview(ctx, all, ackNote, inLogOrder, none)
 	if err != nil {
@@ -130,6 +129,8 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 	r.ofCase = true
 	return r, nil
 }
+
+func inLogOrder(a, b *contentGroup) int { return cmp.Compare(a.item.Index, b.item.Index) }
 
 // prepareReview reads the statements of the duties that this officer can do. If there are
 // no such duties, it returns the error none.

@@ -108,6 +108,7 @@ func (l *List) Now() hotline.Time { return l.now }
 func (o Overview) List(now hotline.Time) *List {
 	o.Unread = o.Failures(AllParts)
 	l := &List{Overview: &o, self: o.Status.Party, now: now}
+	l.dropPastExercises()
 	l.Items = Alarms(&o.Agenda, o.Attacks)
 	rows := FoldFloods(o.Attacks)
 	for n := range rows {
@@ -372,7 +373,7 @@ func (l *List) WithoutAlarms(isShown func(Task) bool) *List {
 }
 
 // ForHandover returns the list as both officers of a handover see it.
-func (l *List) ForHandover() *List { return l.Without(IsBesideHandover) }
+func (l *List) ForHandover() *List { return l.WithoutPastExercises().Without(IsBesideHandover) }
 
 // Name says in one line what an item is, so that a screen can show a kind for which it has no
 // layout. It quotes no statement. An attack has [TextOfRow].

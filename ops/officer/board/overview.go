@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/words"
 )
@@ -29,6 +30,7 @@ type Overview struct {
 
 	Business      []Task
 	OlderBusiness map[hotline.Party]int // how many older statements of each party were not read
+	Exercises     []*exercise.Exercise  // those that are ahead, run, or may have left duties
 
 	Unsent []UnsentList // what this machine has still to send of a flood
 

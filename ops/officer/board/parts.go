@@ -14,7 +14,7 @@ const (
 	AgendaPart                     // Agenda, which has the alarms
 	MarksPart                      // Marked and MarkedCut
 	AttacksPart                    // Attacks and UnreadCases
-	BusinessPart                   // Business and OlderBusiness
+	BusinessPart                   // Business, OlderBusiness and Exercises
 	UnsentPart                     // Unsent
 
 	numParts = iota
@@ -82,6 +82,7 @@ func (o *Overview) Take(from *Overview, parts Parts) {
 	}
 	if parts.Has(BusinessPart) {
 		o.Business, o.OlderBusiness = from.Business, from.OlderBusiness
+		o.Exercises = from.Exercises
 	}
 	if parts.Has(UnsentPart) {
 		o.Unsent = from.Unsent

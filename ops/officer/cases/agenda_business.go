@@ -41,13 +41,14 @@ type businessReader struct {
 	status *desk.StatusView
 }
 
-// Business returns what is open between states without being an attack, and how many older
-// statements of each party it did not read. The parties take turns, so that a list that is cut
-// shows something of each. An officer who takes no part in the watch gets none.
-func (s *Reader) Business(ctx context.Context,
-	status *desk.StatusView) (tasks []board.Task, older map[hotline.Party]int, err error) {
+// readBusiness returns the statements that it has read, what is open between states without being
+// an attack, and how many older statements of each party it did not read. The parties take turns,
+// so that a list that is cut shows something of each. An officer who takes no part in the watch
+// gets none.
+func (s *Reader) readBusiness(ctx context.Context,
+	status *desk.StatusView) (entries []history.Entry, tasks []board.Task, older map[hotline.Party]int, err error) {
 	if !s.MayTake() {
-		return nil, nil, nil
+		return nil, nil, nil, nil
 	}
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
@@ -57,19 +58,19 @@ func (s *Reader) Business(ctx context.Context,
 			kinds = append(kinds, b.kind)
 		}
 	}
-	entries, older, err := s.NewestOfEachParty(ctx, kinds...)
+	entries, older, err = s.NewestOfEachParty(ctx, kinds...)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
 	for _, b := range businessKinds {
 		ofKind := slices.DeleteFunc(slices.Clone(entries), func(e history.Entry) bool { return e.Kind != b.kind })
 		rows, err := b.rows(&businessReader{s, status}, ctx, ofKind)
 		if err != nil {
-			return nil, nil, err
+			return nil, nil, nil, err
 		}
 		tasks = append(tasks, rows...)
 	}
-	return seq.InTurns(tasks, func(t board.Task) hotline.Party { return t.Peer }), older, nil
+	return entries, seq.InTurns(tasks, func(t board.Task) hotline.Party { return t.Peer }), older, nil
 }
 
 // newBusiness returns the task of a statement about which we need to do nothing.

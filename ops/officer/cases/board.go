@@ -101,9 +101,10 @@ func (s *Reader) readSlowParts(ctx context.Context, o *board.Overview, r BoardRe
 		return err
 	})
 	read(board.BusinessPart, func() error {
-		tasks, older, err := s.Business(ctx, o.Status)
+		entries, tasks, older, err := s.readBusiness(ctx, o.Status)
 		if err == nil {
 			o.Business, o.OlderBusiness = tasks, older
+			err = s.readExercises(ctx, o, entries)
 		}
 		return err
 	})

@@ -110,8 +110,8 @@ func (c *Index) indexCaselessStatement(it *desk.InboxItem) {
 }
 
 // Peers summarizes our exchanges with each other party, in the order of status.Peers. It reads only
-// the in-memory index.
-func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []words.Peer {
+// the in-memory index. It leaves out the texts for which any of omit is true.
+func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView, omit ...func(hotline.ID) bool) []words.Peer {
 	owed := dutiesByCase(status.Duties)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -131,7 +131,11 @@ func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []words.Pee
 		if f == nil || len(f.texts) == 0 {
 			continue
 		}
-		for _, e := range slices.Backward(f.texts) {
+		texts := f.texts
+		for _, isOmitted := range omit {
+			texts = slices.DeleteFunc(slices.Clone(texts), func(e CaseEntry) bool { return isOmitted(e.ID) })
+		}
+		for _, e := range slices.Backward(texts) {
 			// A test of the line that went well is no conversation.
 			if e.Status != hotline.Test || slices.ContainsFunc(status.Duties, func(d desk.DutyView) bool { return d.Subject == e.ID }) {
 				x.LastText, x.LastWritten, x.WroteLast = e.ID, e.Time, e.from == line.Party
@@ -140,7 +144,7 @@ func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []words.Pee
 		}
 		for _, d := range status.Duties {
 			if d.Peer != line.Party || d.Case != nil ||
-				!slices.ContainsFunc(f.texts, func(e CaseEntry) bool { return e.ID == d.Subject }) {
+				!slices.ContainsFunc(texts, func(e CaseEntry) bool { return e.ID == d.Subject }) {
 				continue
 			}
 			x.Unread = x.Unread || history.WhoOwes(d.Class) == history.OwedByUs

@@ -7,10 +7,12 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/board"
 	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
+	"example.org/hotline/ops/officer/seq"
 )
 
 // maxExerciseStatements limits the statements of one exercise that are opened, the oldest first.
@@ -20,12 +22,42 @@ const maxExerciseStatements = 1000
 // only what was announced; [Reader.Exercise] reads the rest.
 func (s *Reader) Exercises(ctx context.Context) (list []*exercise.Exercise, err error) {
 	notices, _, err := s.NewestOfEachParty(ctx, hotline.KindAdvanceNotice)
+	return s.exercisesIn(notices), err
+}
+
+func (s *Reader) exercisesIn(notices []history.Entry) (list []*exercise.Exercise) {
 	for n := range notices {
 		if e := exercise.Announced(&s.Profile, &notices[n]); e != nil {
 			list = append(list, e)
 		}
 	}
-	return list, err
+	return list
+}
+
+// Limits of the exercises that a board follows. A final report may be due for a month.
+const (
+	maxFollowedExercises = 8
+	followedAfterWindow  = 45 * oneDay
+)
+
+// readExercises follows the exercises among the notices that readBusiness has just read. The
+// leading parties take turns, so that one that announces many hides none of the others.
+func (s *Reader) readExercises(ctx context.Context, o *board.Overview, notices []history.Entry) error {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	list := slices.DeleteFunc(s.exercisesIn(notices), func(e *exercise.Exercise) bool {
+		return e.Until+followedAfterWindow < s.Time()
+	})
+	list = seq.InTurns(list, func(e *exercise.Exercise) hotline.Party { return e.Lead })
+	var followed []*exercise.Exercise
+	for _, e := range list[:min(len(list), maxFollowedExercises)] {
+		if err := s.followExercise(ctx, e, o.Status.Clock); err != nil {
+			return err
+		}
+		followed = append(followed, e)
+	}
+	o.Exercises = followed
+	return nil
 }
 
 // ExercisesOf reads each of [Reader.Exercises] that has a script.

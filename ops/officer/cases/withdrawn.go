@@ -71,6 +71,9 @@ func (r *WithdrawnReader) Read(ctx context.Context, log *query.Log, all Lister, 
 	l := Withdrawn{Incomplete: !isListed || !isRead}
 	w := &writer{Formatter: f, self: log.Party(), since: since, open: open}
 	for _, rows := range byCase {
+		if open.IsOfPastExercise(rows[0].ID.ID, &rows[0].ID, log.Time()) {
+			continue
+		}
 		if c := w.write(rows); c.Parts != nil {
 			l.Cases = append(l.Cases, c)
 		}

@@ -45,7 +45,7 @@ func passesLock(r *web.Request) bool {
 	case "POST /sheet/{sheet}", "POST /talk/{instrument}", "POST /traffic/{instrument}",
 		"POST /together/{instrument}", "POST /test/{instrument}", "POST /picture/{instrument}",
 		"POST /shift/{instrument}", "POST /acknowledge/{instrument}/{id}",
-		"POST /rota/{instrument}/{way}", "POST /note/{instrument}/{party}/{id}":
+		"POST /exercise/{instrument}", "POST /rota/{instrument}/{way}", "POST /note/{instrument}/{party}/{id}":
 		return true // these only sign, and ask for the passphrase beside what is signed
 	case "POST /mobile/{instrument}":
 		// Stopping is the telephones' own lock, and can be undone. The others ask at an open desk too.
@@ -129,6 +129,8 @@ func nameAct(r *web.Request) (act, remark string) {
 		return r.Translate("withdraw"), ""
 	case "POST /lost/{instrument}/{id}":
 		return r.Text("attention.lost-dismiss"), r.Text("attention.lost-dismiss-means")
+	case "POST /exercise/{instrument}/{id}":
+		return r.Text("exercise.open-form"), ""
 	case "POST /hits":
 		return r.Translate("hits-dismiss"), ""
 	case "POST /flood/{instrument}/unsent/{name}":

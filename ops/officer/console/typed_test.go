@@ -39,7 +39,8 @@ var typedPosts = map[string]string{
 // buttonPosts lists the routes whose forms have only buttons, choices or a file.
 var buttonPosts = strings.Fields(`/language /lock /unlock/{instrument} /hits /test/{instrument} /picture/{instrument}
 	/acknowledge/{instrument}/{id} /withdraw/{instrument}/{id} /lost/{instrument}/{id} /traffic/{instrument}
-	/telephoned/{instrument}/{party} /together/{instrument} /flood/{instrument}/log /flood/{instrument}/unsent/{name}`)
+	/telephoned/{instrument}/{party} /together/{instrument} /flood/{instrument}/log /flood/{instrument}/unsent/{name}
+	/exercise/{instrument} /exercise/{instrument}/file /exercise/{instrument}/{id}`)
 
 // Promise: no form loses what was typed, whatever the refusal. The page that answers has the words,
 // or holds them until the desk is unlocked. A new route fails this test until it is in a list

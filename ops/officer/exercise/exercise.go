@@ -94,7 +94,7 @@ func Announced(p *home.Profile, notice *history.Entry, given ...*Script) *Exerci
 	e := &Exercise{ID: notice.ID, Case: *notice.Case, Index: notice.Index, Label: notice.Label(), Lead: h.From,
 		With: h.To, From: body.From, Until: body.Until, Digest: digest,
 		Announced: Act{Join, h.From, p.AuthorName(notice.Statement), notice.Time}}
-	for _, s := range slices.Concat(given, []*Script{builtInWith(digest, e.Lead, e.With), kept(p.Settings.Home, digest)}) {
+	for _, s := range slices.Concat(given, []*Script{builtInWith(digest, e.Lead, e.With), Kept(p.Settings.Home, digest)}) {
 		if s != nil && e.IsOf(s) {
 			e.Script = s
 			break
@@ -143,10 +143,9 @@ func (e *Exercise) IsRunning(now hotline.Time) bool {
 // those of the announcement.
 func (e *Exercise) Message(p *home.Profile, s Signal) *compose.Message {
 	text := codebook.Open(codebook.English).Text(codebook.Key("exercise.says-"+s), "id", e.ID.Short())
-	m := &compose.Message{Kind: hotline.KindText, Status: hotline.Exercise, Precedence: hotline.Routine,
+	return &compose.Message{Kind: hotline.KindText, Status: hotline.Exercise, Precedence: hotline.Routine,
 		To:   p.Reachable(hotline.KindText, hotline.Exercise, history.SortedParties(seq.Without(e.Parties(), p.Party()))...),
 		Body: &hotline.Note{Language: string(codebook.English), Text: text + " " + s.mark(e.ID)}}
-	return m
 }
 
 // clockSlack is how long before the window a statement may reach us. The lead's clock has set it.

@@ -6,6 +6,7 @@
 //	exercise.go  an [Exercise] is a script that was announced; mark.go has the lines that tie a
 //	             statement to it
 //	record.go    a [Record] holds its statements, and [Record.Match] finds the one of each step
+//	duties.go    what we still owe in an exercise
 //	inject.go    which injects our officers see
 //	evaluate.go  [Evaluate] says whether the expected events happened in time
 package exercise

@@ -27,9 +27,9 @@ func Keep(home string, text []byte) (*Script, error) {
 	return s, keys.Replace(path, text, 0o600)
 }
 
-// kept returns the script with a digest from an officer's folder. It returns nil if that is missing
+// Kept returns the script with a digest from an officer's folder. It returns nil if that is missing
 // or damaged: the desk then asks for the file.
-func kept(home string, digest [32]byte) *Script {
+func Kept(home string, digest [32]byte) *Script {
 	text, err := chain.ReadFile(pathOfKept(home, digest), MaxFile)
 	if err != nil {
 		return nil

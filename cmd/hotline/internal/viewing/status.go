@@ -181,6 +181,9 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 	l := readOpenItems(ctx, s, o)
 	writeWarningIfStale(ctx, p)
 	p.WriteList(l.ForHandover(), CommandFor)
+	for _, line := range l.SayPastExercises(p.Formatter()) {
+		p.Line(line)
+	}
 	writeWithdrawn(p, new(cases.WithdrawnReader).Read(ctx, s.Log(), nil, o, p.Formatter()))
 }
 

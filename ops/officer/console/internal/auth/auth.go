@@ -198,6 +198,6 @@ func maxBodyBytes(r *http.Request) int64 {
 
 // IsUpload reports whether a request posts a form that may hold a file.
 func IsUpload(r *http.Request) bool {
-	return strings.HasPrefix(r.URL.Path, "/write/") &&
-		strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
+	takesFile := strings.HasPrefix(r.URL.Path, "/write/") || strings.HasPrefix(r.URL.Path, "/exercise/")
+	return takesFile && strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
 }

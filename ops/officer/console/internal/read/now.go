@@ -31,6 +31,10 @@ type nowPage struct {
 	// The situations of the sections Ours, Colleague, Waiting and Later.
 	OurSituations, ForColleagues, Awaited, LaterSituations situationList
 
+	// Exercises holds those that are not over, or in which this officer has something to close.
+	Exercises []*web.ExerciseCard
+	HasReal   bool // a real alarm or attack is open, so they come after all of that
+
 	UnsentLists []unsentList
 	Hits        []triageHit
 	MoreHits    uint64
@@ -115,6 +119,7 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 	for _, err := range l.Unread {
 		n.Unread = append(n.Unread, fault.Explain(err))
 	}
+	n.addExercises(r, i, l)
 	situations, layout := board.New(l), newSituationLayout(r, i, l)
 	for _, s := range situations.Situations {
 		n.addSituation(layout.row(s))
@@ -136,6 +141,18 @@ func (n *nowPage) addList(r *web.Request, i *session.Session, p *session.CachedS
 		default:
 			list := n.listOf(it.Section)
 			list.Rows = append(list.Rows, newNoticeRow(r, i, &it))
+		}
+	}
+}
+
+func (n *nowPage) addExercises(r *web.Request, i *session.Session, l *board.List) {
+	n.HasReal = n.HasReal || slices.ContainsFunc(l.Items, func(it board.Item) bool {
+		return it.Status == hotline.Actual && (it.Rings || it.Kind == board.AttackItem || it.Kind == board.HitsItem)
+	})
+	for _, e := range l.Exercises {
+		if c := r.NewExerciseCard(i, e, l.Status); !e.IsOver(l.Now()) || c.MayEnd {
+			n.Exercises = append(n.Exercises, c)
+			n.IsCalm = n.IsCalm && !c.NeedsOfficer()
 		}
 	}
 }

@@ -35,9 +35,10 @@ func (s partyRow) LinkCSSClass() string {
 	return "good"
 }
 
-// listPartyRows returns the other parties of a convention as of a status.
-func listPartyRows(i *session.Session, status *desk.StatusView) (list []partyRow) {
-	for _, p := range i.Cases.Peers(i.Profile().Viewpoint(), status) {
+// listPartyRows returns the other parties of a convention as of a status. omit is as in
+// [cases.Index.Peers].
+func listPartyRows(i *session.Session, status *desk.StatusView, omit ...func(hotline.ID) bool) (list []partyRow) {
+	for _, p := range i.Cases.Peers(i.Profile().Viewpoint(), status, omit...) {
 		list = append(list, partyRow{Peer: p, Instrument: i.Name, Path: i.PartyURL(p.Party)})
 	}
 	return list

@@ -48,6 +48,7 @@ type shift struct {
 	Conversations []partyRow
 	Business      situationList
 	OlderBusiness []string // says whose older business was not read
+	Exercises     []string // one line for each that is over, and has left duties
 	Drafts        []shiftDraft
 	Hits          uint64
 	Pressing      []pressingItem // the items that no other part tells
@@ -143,9 +144,10 @@ func readLaggingParts(r *web.Request, i *session.Session, p *session.CachedStatu
 }
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
-	l := p.OpenItems(r.Site.Now())
+	l := p.OpenItems(r.Site.Now()).WithoutPastExercises()
 	s := &shift{in: i, Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Suspended().Others(i.Profile().Successors()),
 		TLP: hotline.TLPAmber, UnreadCases: l.UnreadCases, OlderBusiness: l.SayOlderBusiness(r.Formatter())}
+	s.Exercises = l.SayPastExercises(r.Formatter())
 	s.Business.ID = "business-" + i.Name
 	board, layout := board.New(l), newSituationLayout(r, i, l)
 	layout.writer.AllReports = true
@@ -165,7 +167,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	for _, c := range s.Withdrawn.Cases {
 		s.quote(c.Label)
 	}
-	s.addCasesAndConversations(r, i, p.Status)
+	s.addCasesAndConversations(r, i, l)
 	for _, it := range board.Rest.Items {
 		s.addItem(r, i, &it)
 	}
@@ -268,7 +270,8 @@ func (s *shift) addDraft(r *web.Request, i *session.Session, t *board.Task) {
 	}
 }
 
-func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, status *desk.StatusView) {
+func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, l *board.List) {
+	status := l.Status
 	lines, list := listCases(i, cases.CaseFilter{Open: true}, hotline.MaxOpenCases)
 	slices.SortStableFunc(lines, func(x, y caseLine) int {
 		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
@@ -282,7 +285,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
 		return !s.hasAttack(c.ID) && s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
 	})
-	lines = append(lines, ended...)
+	lines = slices.DeleteFunc(append(lines, ended...), func(c caseLine) bool { return l.IsOfPastExercise(c.ID.ID, &c.ID, l.Now()) })
 	var noted []caseLine
 	for _, c := range lines {
 		if summarizeNotes(r, i, c.ID, c.Status).Newest != nil && len(noted) < maxShiftRows {
@@ -309,7 +312,7 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 			s.quote(label)
 		}
 	}
-	for _, x := range listPartyRows(i, status) {
+	for _, x := range listPartyRows(i, status, func(text hotline.ID) bool { return l.IsOfPastExercise(text, nil, l.Now()) }) {
 		if !x.hasActiveConversation(r.Now()) {
 			continue
 		}
@@ -395,7 +398,7 @@ func (s *shift) callIn(id hotline.CaseID) *desk.Item {
 // NothingToHandOver reports whether the next shift inherits no item, case or conversation, and
 // need not hear that something was taken back.
 func (s *shift) NothingToHandOver() bool {
-	return s.isEmpty && !s.Withdrawn.Incomplete && len(s.Withdrawn.Cases)+len(s.OtherCases)+len(s.Conversations) == 0
+	return s.isEmpty && !s.Withdrawn.Incomplete && len(s.Withdrawn.Cases)+len(s.OtherCases)+len(s.Conversations)+len(s.Exercises) == 0
 }
 
 // NonHandoverDrafts returns the drafts that are not handovers.
@@ -486,6 +489,9 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	addSection(r.Translate("shift-talks"), talks)
 	addSection(r.Translate("shift-drafts"), drafts)
 	addSection(r.Translate("business"), append(business, s.OlderBusiness...))
+	for _, line := range s.Exercises {
+		b.WriteString("\n" + line + "\n")
+	}
 	if s.Hits > 0 {
 		b.WriteString("\n" + r.Translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
 	}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/card"
 	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/console/internal/planner"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/flood"
 	"example.org/hotline/ops/officer/words"
 )
@@ -152,7 +153,10 @@ func (i *Session) readBackgroundParts(ctx context.Context, o board.Overview) boa
 	i.Reader().ReadBoard(ctx, &o, r)
 
 	hasClosed := func(t board.Task) bool { return t.Deadline != 0 && t.Deadline <= i.Time() }
-	if !i.counted.Swap(true) || !o.IsRead(board.BusinessPart) || slices.ContainsFunc(o.Business, hasClosed) {
+	// Any real acknowledgement may be the consent to an exercise.
+	awaitsConsent := func(e *exercise.Exercise) bool { return e.Awaited != nil && !e.IsOver(i.Time()) }
+	mayHaveConsent := o.LogSizeAt(board.BusinessPart) != o.Status.Size && slices.ContainsFunc(o.Exercises, awaitsConsent)
+	if !i.counted.Swap(true) || !o.IsRead(board.BusinessPart) || mayHaveConsent || slices.ContainsFunc(o.Business, hasClosed) {
 		i.Reader().ReadBoard(ctx, &o, cases.BoardRequest{Parts: board.BusinessPart, Timeout: businessTimeout})
 	}
 	return o
@@ -291,6 +295,12 @@ const searchProgress = 2 * time.Second
 
 // ForgetNotes makes the next fetch of the background data read the notebooks again.
 func (i *Session) ForgetNotes() { i.notesRead.Store(false) }
+
+// ForgetBusiness has the open business and the exercises read again soon.
+func (i *Session) ForgetBusiness() {
+	i.counted.Store(false)
+	i.ScheduleRefresh()
+}
 
 // ContinueIndexing reads older statements in the background, after a search has found the index
 // incomplete.

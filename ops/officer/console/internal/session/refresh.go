@@ -86,7 +86,7 @@ func (i *Session) OnEvent(e *desk.Event) {
 	if e.Type == desk.EventPublished || e.Type == desk.EventLost || e.Type == desk.EventBegin {
 		i.renewed.Store(false)
 	}
-	if e.Type == desk.EventLost || e.Type == desk.EventBegin || board.ChangesBusiness(e.Kind) {
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || board.ChangesBusiness(e.Kind) || e.Status == hotline.Exercise {
 		i.counted.Store(false)
 	}
 	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindContacts ||

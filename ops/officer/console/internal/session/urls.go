@@ -11,6 +11,9 @@ func (i *Session) CaseURL(id hotline.CaseID) string {
 	return "/case/" + i.Name + "/" + id.Key()
 }
 
+// ExerciseURL returns the relative URL of the exercise that a statement announces.
+func (i *Session) ExerciseURL(id hotline.ID) string { return "/exercise/" + i.Name + "/" + id.String() }
+
 // DoorURL returns the place at which an officer reports the attack of a hit.
 func (i *Session) DoorURL(h *hotline.Hit) string {
 	return "/report/" + i.Name + "?about=" + h.Key

@@ -23,6 +23,7 @@ import (
 var textTables = map[string]string{
 	"say":       "console",
 	"attention": "attention",
+	"exercise":  "exercise",
 	"notes":     "notes",
 	"write":     "write",
 	"rota":      "rota",

@@ -90,7 +90,7 @@ func (f *layout) addNavigation(r *Request, cases, hits uint64) {
 	if f.mayTriage {
 		add(section{Name: "hits", Path: "/hits", Label: r.Translate("nav-hits"), Count: hits}, "hits")
 	}
-	add(section{Name: "shift", Path: "/shift", Label: r.Translate("shift")}, "shift", "mobile", "rota")
+	add(section{Name: "shift", Path: "/shift", Label: r.Translate("shift")}, "shift", "mobile", "rota", "exercise")
 	add(section{Name: "system", Path: "/system", Label: r.Translate("nav-system")}, "system", "picture")
 	add(section{Name: "more", Path: "/write", Label: r.Translate("nav-more")}, "write")
 }

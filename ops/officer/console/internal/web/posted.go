@@ -52,8 +52,8 @@ func (r *Request) CheckFormSize() error {
 
 // untypedFields lists the fields that a page fills in or that an officer picks, and the passphrase.
 // Any other field counts as typed.
-var untypedFields = []string{"passphrase", "about", "back", "call", "direction", "do", "form", "instrument",
-	"key", "owner", "preserve", "preview", "proposal", "sign", "week", schema.Always, schema.Attached, schema.Case,
+var untypedFields = []string{"passphrase", "about", "back", "begins", "call", "direction", "do", "form", "instrument",
+	"key", "owner", "preserve", "preview", "proposal", "scenario", "sign", "week", schema.Always, schema.Attached, schema.Case,
 	schema.Language, schema.Named, schema.Onward, schema.Precedence, schema.Quoted, schema.Re, schema.Releaser,
 	schema.Status, schema.TLP, schema.To, schema.Traffic}
 

@@ -11,6 +11,7 @@
 //	            for its ticked states
 //	tasks.go    the buttons of an alarm: acknowledge, release, withdraw, "I have telephoned"
 //	rota*.go    a change of who is on call, with its own review
+//	exercise*.go  announcing, following and ending an exercise
 //	text.go     a message, and the test of a line
 //	traffic.go  the buttons of an attack, such as "It goes on" and "We stopped it"
 //	trail.go    the button "Pass it on"; words.go makes the statements of both
@@ -59,6 +60,12 @@ func (s *Signing) Routes() map[string]web.View {
 		"POST /telephoned/{instrument}/{party}":  web.WithSession(handleTake),
 		"GET /rota/{instrument}/{way}":           web.WithSession(rotaFormView),
 		"POST /rota/{instrument}/{way}":          web.WithSession(submitRota),
+		"GET /exercise/{instrument}":             web.WithSession(exercisesView),
+		"POST /exercise/{instrument}":            web.WithSession(announceExercise),
+		"POST /exercise/{instrument}/file":       web.WithSession(loadScenario),
+		"GET /exercise/{instrument}/{id}":        withExercise(exerciseView),
+		"POST /exercise/{instrument}/{id}":       withExercise(openInjectForm),
+		"GET /exercise/{instrument}/{id}/{act}":  withExercise(prepareExerciseAct),
 		"GET /write":                             formListView,
 		"GET /write/{instrument}/{kind}":         formView,
 		"POST /write/{instrument}/{kind}":        submitForm,
