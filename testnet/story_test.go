@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/testnet/bench"
 	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/network"
@@ -346,7 +348,9 @@ func checkPractice(t *testing.T, w *network.Network) {
 	s, err := officer.Open(t.Context(), officer.Options{Home: w.Party("XB").Officer("A1").Home})
 	check(t, err)
 	defer s.Close()
-	business, _, err := s.Reader().Business(t.Context(), v)
+	open := &board.Overview{Status: v}
+	err = s.Reader().ReadBoard(t.Context(), open, cases.BoardRequest{Parts: board.BusinessPart})
+	business := open.Business
 	if err != nil || len(business) != 2 || business[0].Form != hotline.KindPosition || business[1].Header.Kind != hotline.KindAdvanceNotice {
 		t.Errorf("XB's authority has %+v, want a vote and a notice: %v", business, err)
 	}

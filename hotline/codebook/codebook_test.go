@@ -249,7 +249,7 @@ func markNames(t *testing.T) []string {
 // free lists the groups whose keys do not come from the protocol. The English book defines them.
 var free = []Group{"label", "fixed", "say", "unit", "audit", "card", "console", "terminal", "write", "failure", "next",
 	"page", "attention", "notes", "mobile", "convention", "finding", "phrase", "report", "timeline", "dossier", "rota",
-	"situation"}
+	"situation", "exercise"}
 
 // Promise: every code has a text in every language, and every text has a code.
 func TestEveryCodeHasATextInEveryLanguage(t *testing.T) {

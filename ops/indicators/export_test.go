@@ -149,7 +149,7 @@ func TestRetractedReportRevokesTheFirst(t *testing.T) {
 	}
 }
 
-// Promise: each indicator of an exercise or a test says so by itself.
+// Promise: no tool finds anything to block in an exercise or a test, even if it ignores labels.
 func TestIndicatorsOfADrillSaySo(t *testing.T) {
 	isExercise := func(tag struct{ Name string }) bool { return strings.HasPrefix(tag.Name, "exercise:") }
 	for status, labels := range map[hotline.Status][]string{
@@ -158,13 +158,19 @@ func TestIndicatorsOfADrillSaySo(t *testing.T) {
 		st := &hotline.Statement{Header: hotline.Header{Kind: hotline.KindAlert, Status: status, From: "XA"}}
 		facts := &hotline.Facts{Indicators: []string{"198.51.100.23"}, Networks: []string{"198.51.100.0/24"}}
 		x, drill := export(t, Of(st, facts, "", "")), labels != nil
-		for i, a := range x.Event.Attribute {
+		for _, a := range x.Event.Attribute {
 			if a.ToIDS == drill || slices.ContainsFunc(a.Tag, isExercise) != drill {
 				t.Errorf("%s: %+v", status, a)
 			}
-			if o := x.Objects[2+i]; !slices.Equal(o.Labels, labels) {
-				t.Errorf("%s: %+v", status, o)
+		}
+		indicators := 0
+		for _, o := range x.Objects {
+			if o.Type == "indicator" {
+				indicators++
 			}
+		}
+		if (indicators == 0) != drill {
+			t.Errorf("%s: STIX has %d indicators", status, indicators)
 		}
 		if slices.ContainsFunc(x.Event.Tag, isExercise) != drill {
 			t.Errorf("%s: the event has the tags %v", status, x.Event.Tag)

@@ -101,7 +101,7 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 // stixValues returns the values that get an indicator, and those that are only text.
 func (r *Report) stixValues() []observable {
 	values := append(r.observables(), r.servers()...)
-	if r.exerciseLabel() == "" { // many tools act on an indicator whatever its labels say
+	if r.exerciseLabel() == "" { // the observations have the sources of an exercise
 		values = append(values, r.sources()...)
 	}
 	return r.withRest(values)
@@ -152,18 +152,14 @@ func (r *Report) stixObjects(standing map[string]bool) []stixObject {
 	}
 	objects := []stixObject{author, marking}
 	for _, o := range r.stixValues() {
-		if o.pattern == "" {
+		// An exercise has no indicators, since many tools act on one whatever its labels say.
+		if o.pattern == "" || r.exerciseLabel() != "" {
 			report.Description = strings.TrimSpace(report.Description + "\n\nIndicator: " + o.value)
 			continue
 		}
 		i := own("indicator", o.value)
 		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, r.remarkOn(o, o.remark), o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
-		if word := r.exerciseLabel(); word != "" {
-			// Each indicator repeats the title and labels, because tools often import indicators
-			// without their report.
-			i.Name, i.Labels, i.IndicatorTypes = strings.ToUpper(word)+": "+o.value, []string{word}, []string{"benign"}
-		}
 		r.dropped.markSTIX(o.key(), &i)
 		i.Revoked, i.Modified = r.revokes(o), max(i.Modified, r.targeted[o.row].UTC().Format(stixTime))
 		if i.Revoked && standing[o.pattern] {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/prose"
 )
 
 // EndOfExercise returns the messages with which this officer ends an exercise: one for each duty
@@ -64,7 +65,7 @@ func subjectOfClosing(e *exercise.Exercise, d *desk.DutyView) hotline.ID {
 // closingAnswers fills a form with the fact that the exercise has ended. It claims nothing that the
 // officers have not done, so it declines what was requested.
 func (s *Composer) closingAnswers(ctx context.Context, kind hotline.Kind, subject hotline.ID) (form.Answers, error) {
-	text := codebook.Open(codebook.English).Text("exercise.closes")
+	text := prose.English("exercise.closes")
 	a := form.Answers{schema.Text: {text}, schema.Language: {string(codebook.English)},
 		schema.Precedence: {hotline.Routine.String()}}
 	switch kind {

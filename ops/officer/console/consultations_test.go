@@ -8,6 +8,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/board"
+	"example.org/hotline/ops/officer/cases"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/words"
@@ -99,8 +101,10 @@ func TestCallDoesNotWaitForAStateThatHasLeft(t *testing.T) {
 				m.openDesks()
 			}
 			s := m.desks["XA-A1"].refreshed().session()
-			tasks, _, err := s.Reader().Business(m.Context(), s.CurrentStatus().Status)
-			if m.must(err); len(tasks) != 1 {
+			o := &board.Overview{Status: s.CurrentStatus().Status}
+			m.must(s.Reader().ReadBoard(m.Context(), o, cases.BoardRequest{Parts: board.BusinessPart}))
+			tasks := o.Business
+			if len(tasks) != 1 {
 				m.Fatalf("%d rows", len(tasks))
 			}
 			if row := tasks[0].Business; row.Answers[0].HasLeft != hasLeft || (row.Until != 0) != hasLeft {

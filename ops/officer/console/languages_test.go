@@ -23,7 +23,7 @@ type deskLine struct{ signed, read string }
 func deskLines(writer, reader *codebook.Book) (list []deskLine) {
 	const at = "2026-01-31T03:31:00.000Z"
 	args := []string{"first", at, "last", at, "time", at, "count", "2", "sources", "3", "traffic", "udp", "listed", "1",
-		"total", "4", "values", "198.51.100.7", "party", "XC", "rows", "1"}
+		"total", "4", "values", "198.51.100.7", "party", "XC", "rows", "1", "id", "0123456789ab"}
 	text := func(b *codebook.Book, k codebook.Key) string { return codebook.WithoutIsolates(b.Text(k, args...)) }
 	for _, k := range []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
 		"write.onward-goes-on", "write.stop-question", "write.adds-traffic", "write.passes-sources", "write.final-words",
@@ -34,7 +34,8 @@ func deskLines(writer, reader *codebook.Book) (list []deskLine) {
 	}
 	inEnglish := []codebook.Key{"write.wrongly-lists", "write.asks-permission", "write.passes-back", "write.flood-list",
 		"write.lists-again", "write.restatement", "console.word-warns", "console.word-source", "console.word-leads-to",
-		prose.NotAllFit, prose.LineTest, prose.OtherTime, "write.passes-part"}
+		prose.NotAllFit, prose.LineTest, prose.OtherTime, "write.passes-part",
+		"exercise.says-join", "exercise.says-stop", "exercise.says-end", "exercise.closes"}
 	for _, k := range append(append(inEnglish, prose.Attendances...), prose.Phrases...) {
 		list = append(list, deskLine{text(codebook.Open(codebook.English), k), text(reader, k)})
 	}

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
+	"example.org/hotline/ops/officer/prose"
 	"example.org/hotline/ops/officer/seq"
 )
 
@@ -139,13 +140,13 @@ func (e *Exercise) IsRunning(now hotline.Time) bool {
 	return hasConsent && e.JoinOf(e.Record.Party) != nil && now >= e.From && !e.IsOver(now)
 }
 
-// Message returns the message that gives a signal to the other parties. Its words are English, as
-// those of the announcement.
+// Message returns the message that gives a signal to the other parties. It is signed in English,
+// and each desk shows it in its own language.
 func (e *Exercise) Message(p *home.Profile, s Signal) *compose.Message {
-	text := codebook.Open(codebook.English).Text(codebook.Key("exercise.says-"+s), "id", e.ID.Short())
+	text := prose.English(codebook.Key("exercise.says-"+s), "id", e.ID.Short())
 	return &compose.Message{Kind: hotline.KindText, Status: hotline.Exercise, Precedence: hotline.Routine,
 		To:   p.Reachable(hotline.KindText, hotline.Exercise, history.SortedParties(seq.Without(e.Parties(), p.Party()))...),
-		Body: &hotline.Note{Language: string(codebook.English), Text: text + " " + s.mark(e.ID)}}
+		Body: &hotline.Note{Language: string(codebook.English), Text: text + "\n" + s.mark(e.ID)}}
 }
 
 // clockSlack is how long before the window a statement may reach us. The lead's clock has set it.

@@ -31,7 +31,8 @@ const LineTest codebook.Key = "write.line-test"
 
 // writtenInEnglish lists the texts that every desk signs in English. Their translations may change.
 var writtenInEnglish = slices.Concat(Phrases, Attendances, []codebook.Key{OtherTime, NotAllFit, LineTest,
-	"write.note-undated", "write.note-undated-rows", "write.note-answer", "write.note-sample", "write.note-events"})
+	"write.note-undated", "write.note-undated-rows", "write.note-answer", "write.note-sample", "write.note-events",
+	"exercise.says-join", "exercise.says-stop", "exercise.says-end", "exercise.closes"})
 
 // ownWordsMark stands in a translation for lines that the author has worded.
 const ownWordsMark = "[…]"

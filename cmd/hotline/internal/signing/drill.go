@@ -32,7 +32,8 @@ func newDrillCmd(a *cli.App) *cobra.Command {
 	cmd := cli.NewParentCmd("drill", "Announce, run and evaluate a scripted EXERCISE with other parties",
 		newDrillCheckCmd(a), newDrillAnnounceCmd(a), newDrillRunCmd(a), newDrillEvaluateCmd(a))
 	cmd.Long = `An exercise is a script that all parties have on their own machines: the steps of each party with their times, the expected results,
-and the marks for success. ops/deploy/drill.example.toml is one.
+and the marks for success. ops/deploy/drill.example.toml is one. A script with injects is for officers, who announce, join and end it in
+hotline console, where three scenarios are built in.
 
 It begins with consent. An operator of the leading party announces it (hotline drill announce): an ACTUAL advance notice, since that it
 is coming is no exercise, with its window and the SHA-256 of the script. Each other party acknowledges that in its own name (hotline ack).

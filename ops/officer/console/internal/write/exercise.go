@@ -137,11 +137,11 @@ func openInjectForm(r *request, i *session.Session, e *exercise.Exercise) (*web.
 
 func (r *request) beginStep(i *session.Session, s *exercise.Script, step *exercise.Step, log string) (*web.Response, error) {
 	u := &session.UnsentForm{Instrument: i.Name, Kind: step.Do.Kind().String(), At: r.Now()}
-	words := r.Text("exercise.proposed-text")
+	words := r.Text("fixed.exercise")
 	if step.Do == exercise.Alert {
 		u.Kind = session.WarningForm
 	} else if log != "" {
-		words += " " + r.TranslateFormText("stop-question")
+		words = r.TranslateFormText("stop-question") + "\n" + words
 	}
 
 	// A desk has one form of each kind, and an exercise must not cost the officer a real one.
