@@ -1,6 +1,7 @@
 package browser_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os/exec"
 	"path"
@@ -79,9 +80,8 @@ func (x *exercisers) playWithRealFlash() {
 	lead.picture("exercise-warn")
 	warned := during(func() {
 		lead.activate("#sign")
-		lead.see(`#view[data-path^="/case/"]`)
+		liaison.see(`.alarm .status.exercise`)
 	})
-	liaison.see(`.alarm .status.exercise`)
 	practised := liaison.firstAlarm()
 	partner.see(injectOnNow)
 
@@ -104,8 +104,12 @@ func (x *exercisers) playWithRealFlash() {
 	partner.open("/write/hotline/inquiry?about=" + practised)
 	partner.fill("#f-question", "Since when do your hosts write?")
 	partner.activate("#act")
-	asked := during(partner.signShown)
-	question := path.Base(eval[string](partner.page, "location.pathname"))
+	var question string
+	asked := during(func() {
+		partner.signShown()
+		question = path.Base(eval[string](partner.page, "location.pathname"))
+		x.holds(x.Party("XA"), question)
+	})
 	lead.open("/")
 	lead.see(injectOnNow + `:has-text("disconnected them")`)
 	lead.speak(codebook.Arabic)
@@ -300,4 +304,47 @@ func (u *user) loadScenario(text string) {
 	u.activate("#scenario-file button")
 }
 
-func (x *exercisers) checkFigures(begun, warned, acknowledged, asked, replied span) {}
+// checkFigures compares XA's figures with the times at which the test has seen each act.
+func (x *exercisers) checkFigures(begun, warned, acknowledged, asked, replied span) {
+	var figures struct {
+		Times    map[string]struct{ Count int }
+		Exercise struct {
+			Expectations []struct {
+				Step, Is, Outcome, By string
+				Took                  int64 `json:"took_ms"`
+			}
+		}
+	}
+	read := func(args ...string) {
+		figures.Times = nil
+		if err := json.Unmarshal([]byte(x.output("XA-O1", append([]string{"figures"}, args...)...)), &figures); err != nil {
+			x.Fatal(err)
+		}
+	}
+	read("--exercise", path.Base(x.page))
+	notes := []struct {
+		want         string
+		since, until span
+	}{
+		{"warning tendered met XA-O1", begun, warned},
+		{"warning acknowledged met XB-L1", warned, acknowledged},
+		{want: "question tendered unseen "},
+		{want: "question acknowledged open "},
+		{"question replied met XA-O1", asked, replied},
+	}
+	if len(figures.Exercise.Expectations) != len(notes) {
+		x.Fatalf("%+v", figures)
+	}
+	for n, got := range figures.Exercise.Expectations {
+		note := notes[n]
+		least, most := note.until.from.Sub(note.since.to).Milliseconds(), note.until.to.Sub(note.since.from).Milliseconds()
+		if strings.Join([]string{got.Step, got.Is, got.Outcome, got.By}, " ") != note.want || got.Took < least-1 || got.Took > most+1 {
+			x.Errorf("%+v, want %s after %d to %d ms", got, note.want, least, most)
+		}
+	}
+
+	read("--from", begun.from.UTC().AddDate(0, 0, -1).Format(time.DateOnly))
+	if figures.Times["warning"].Count != 1 || figures.Times["our_answer"].Count != 0 {
+		x.Errorf("the real figures are not those of one warning: %+v", figures.Times)
+	}
+}

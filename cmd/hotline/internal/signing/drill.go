@@ -64,6 +64,15 @@ func loadScript(path string) (*exercise.Script, error) {
 	return s, nil
 }
 
+// keepScript gives the officer's desk the script, so that it can show and judge the exercise.
+func keepScript(s *cli.Session, path string) error {
+	text, err := chain.ReadFile(path, exercise.MaxFile)
+	if err == nil {
+		_, err = exercise.Keep(s.Settings.Home, text)
+	}
+	return err
+}
+
 func newDrillCheckCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "check FILE", Short: "Check a script, and show its timeline", Args: cobra.ExactArgs(1),
@@ -154,6 +163,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 				return fault.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
+			s.Warn(keepScript(s, args[0]))
 			return SignAndSend(ctx, s, exercise.Announcement(s.Convention(), x, begins, urgency))
 		})(cmd, args)
 	}
@@ -178,6 +188,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
+			s.Warn(keepScript(s, args[0]))
 			d := drill.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
 				d.Confirm = func(ctx context.Context, step *exercise.Step, act *officer.Act) (review.Consent, error) {
@@ -277,7 +288,10 @@ func WriteEvaluation(p *terminal.Sheet, v *exercise.Evaluation) {
 		x := &v.Results[i]
 		line := fmt.Sprintf("  %-8s %s", strings.ToUpper(string(x.Outcome)), describeExpectation(&x.Expectation))
 		if x.At != 0 {
-			line += ": " + formatMillis(x.At)
+			line += fmt.Sprintf(": %s, after %s", formatMillis(x.At), exercise.Millis(x.Took()))
+		}
+		if x.By != "" {
+			line += ", signed by " + x.By
 		}
 		if x.Outcome == exercise.Late {
 			line += fmt.Sprintf(", late by %s", time.Duration(x.LateBy)*time.Millisecond)
