@@ -69,7 +69,7 @@ func (x *exercisers) playWithRealFlash() {
 
 	lead.open("/")
 	lead.see(injectOnNow + `:has-text("XA-O1"):has-text("192.0.2.17:51877")`)
-	lead.see(silent)
+	lead.gone(".alarm")
 	lead.accessible("an inject")
 	lead.picture("exercise-inject")
 	lead.activate(injectOnNow + ` [name=form]`)
@@ -122,6 +122,7 @@ func (x *exercisers) playWithRealFlash() {
 	lead.speak(codebook.English)
 	lead.open("/write/hotline/reply?about=" + question)
 	lead.fill("#f-text", "Since this morning.")
+	lead.picture("exercise-reply")
 	lead.activate("#act")
 	replied := during(lead.signShown)
 

@@ -18,6 +18,10 @@ func (o *Overview) IsOfPastExercise(id hotline.ID, in *hotline.CaseID, now hotli
 	return slices.ContainsFunc(o.Exercises, func(e *exercise.Exercise) bool { return e.IsOver(now) && e.Holds(id, in) })
 }
 
+func (o *Overview) announcesPastExercise(t *Task, now hotline.Time) bool {
+	return slices.ContainsFunc(o.Exercises, func(e *exercise.Exercise) bool { return e.ID == t.Subject && e.IsOver(now) })
+}
+
 // dropPastExercises takes their attacks, marks and announcements out of the list's overview, and
 // every task but a duty of this officer.
 func (l *List) dropPastExercises() {
@@ -25,12 +29,9 @@ func (l *List) dropPastExercises() {
 		return
 	}
 	isPast := func(t Task) bool { return l.IsOfPastExercise(t.Subject, t.Case, l.now) }
-	announcesPast := func(t Task) bool {
-		return slices.ContainsFunc(l.Exercises, func(e *exercise.Exercise) bool { return e.ID == t.Subject && e.IsOver(l.now) })
-	}
 	l.Attacks = without(l.Attacks, func(a AttackRow) bool { return l.IsOfPastExercise(a.ID.ID, &a.ID, l.now) })
 	l.Marked = without(l.Marked, func(c words.MarkedCase) bool { return l.IsOfPastExercise(c.ID.ID, &c.ID, l.now) })
-	l.Business = without(l.Business, func(t Task) bool { return isPast(t) || announcesPast(t) })
+	l.Business = without(l.Business, func(t Task) bool { return isPast(t) || l.announcesPastExercise(&t, l.now) })
 	l.Tasks = without(l.Tasks, func(t Task) bool { return isPast(t) && t.Class == 0 && t.Kind != DraftTask && t.Kind != CarryTask })
 	l.Waits = without(l.Waits, isPast)
 }

@@ -50,7 +50,9 @@ func (o *Overview) AttacksMayLag() bool {
 
 // RunningBusiness returns the rows of business that keep their cases open.
 func (o Overview) RunningBusiness(now hotline.Time) []Task {
-	return slices.DeleteFunc(slices.Clone(o.Business), func(t Task) bool { return t.Case == nil || !t.Business.IsRunning(now) })
+	return slices.DeleteFunc(slices.Clone(o.Business), func(t Task) bool {
+		return t.Case == nil || !t.Business.IsRunning(now) || o.announcesPastExercise(&t, now)
+	})
 }
 
 // KeepsOpen reports whether a vote or a notice keeps a case open, whatever its stage is.

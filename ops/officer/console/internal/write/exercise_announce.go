@@ -101,7 +101,7 @@ func announceExercise(r *request, i *session.Session) (*web.Response, error) {
 		return r.showExercises(i, err)
 	}
 	a := statementsOf(s)
-	a.back = i.ExerciseURL(s.unsigned.Whole().ID)
+	s.onSent = func() { a.back = i.ExerciseURL(s.act.Sent().Statement.ID) }
 	return r.storeConfirmationAndRedirect(i, a), nil
 }
 
