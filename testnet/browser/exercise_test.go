@@ -80,6 +80,8 @@ func (x *exercisers) playWithRealFlash() {
 	lead.picture("exercise-warn")
 	warned := during(func() {
 		lead.activate("#sign")
+		lead.see(`#view[data-path^="/case/"]`)
+		x.hotline("XA-R1", "release", path.Base(eval[string](lead.page, "location.pathname")), "--yes")
 		liaison.see(`.alarm .status.exercise`)
 	})
 	practised := liaison.firstAlarm()
@@ -122,7 +124,7 @@ func (x *exercisers) playWithRealFlash() {
 	lead.speak(codebook.English)
 	lead.open("/write/hotline/reply?about=" + question)
 	lead.fill("#f-text", "Since this morning.")
-	lead.picture("exercise-reply")
+	lead.activate(`[name=disposition][value=final]`)
 	lead.activate("#act")
 	replied := during(lead.signShown)
 

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/console/internal/session"
 	"example.org/hotline/ops/officer/exercise"
+	"example.org/hotline/ops/officer/words"
 )
 
 // ExerciseCard is the data of the part "exercise": how far an exercise has come, with its injects.
@@ -54,7 +55,7 @@ func (r *Request) NewExerciseCard(i *session.Session, e *exercise.Exercise, stat
 }
 
 func (r *Request) stateOfExercise(i *session.Session, e *exercise.Exercise, now hotline.Time) string {
-	f := r.Formatter()
+	f := r.FormatterWith(words.ShortTimes)
 	switch {
 	case e.Stopped != nil && e.Stopped.Signal == exercise.Stop:
 		return r.Text("exercise.is-stopped", "party", f.PartyName(e.Stopped.Party), "time", f.Clock(e.Stopped.At))

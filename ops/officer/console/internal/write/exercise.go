@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
+	"example.org/hotline/ops/officer/words"
 )
 
 var exerciseTemplate = web.NewTemplate[*exercisePage]("exercise")
@@ -65,7 +66,7 @@ func exerciseView(r *request, i *session.Session, e *exercise.Exercise) (*web.Re
 		if party == e.Lead {
 			does = r.Text("exercise.leads", "officer", e.Announced.By)
 		} else if joined := e.JoinOf(party); joined != nil {
-			does = r.Text("exercise.joined", "officer", joined.By, "time", r.Formatter().Clock(joined.At))
+			does = r.Text("exercise.joined", "officer", joined.By, "time", r.FormatterWith(words.ShortTimes).Clock(joined.At))
 		}
 		p.Players = append(p.Players, player{party, does})
 	}
