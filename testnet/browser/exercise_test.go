@@ -278,7 +278,7 @@ func (x *exercisers) playFromFile() {
 	}
 	post("do=keep&question=A+real+question")
 	partner.activate(injectOnNow + ` [name=form]`)
-	partner.see(".trouble")
+	partner.see("main.view-error")
 	partner.open(form)
 	partner.see(`#f-question:has-text("A real question")`)
 	partner.open("/")
