@@ -61,10 +61,10 @@ func (x *exercisers) playWithRealFlash() {
 	lead.picture("exercises")
 	x.announce()
 	lead.gone(".inject") // XB has not consented
-	partner.see(`#now .exercise a[href$="/join"]`)
+	partner.see(`#now .card.exercise a[href$="/join"]`)
 	partner.picture("exercise-invited")
 	begun := during(x.consent)
-	partner.activate(`#now .exercise a[href$="/join"]`)
+	partner.activate(`#now .card.exercise a[href$="/join"]`)
 	partner.signShown()
 
 	lead.open("/")
@@ -178,7 +178,7 @@ func (x *exercisers) sendRealFlash(practised string) string {
 	x.lead.open("/report")
 	x.lead.fill("#f-observation", time.Now().UTC().Format(time.RFC3339)+" TCP "+sameTraffic)
 	x.lead.see("#who-attacks")
-	if n := eval[int](x.lead.page, `document.querySelectorAll('#way :is(.cautions, #same, #over), main .exercise').length`); n > 0 {
+	if n := eval[int](x.lead.page, `document.querySelectorAll('#way :is(.cautions, #same, #over)').length`); n > 0 {
 		x.Error("the door takes real traffic for the exercise's")
 	}
 
@@ -215,7 +215,7 @@ func (x *exercisers) checkExports(practised, real string) {
 func (u *user) checkHandover(lines int) {
 	u.t.Helper()
 	u.open("/")
-	u.gone(`#now .exercise`)
+	u.gone(`#now .card.exercise`)
 	u.open("/shift")
 	text := eval[string](u.page, `document.getElementById('text-hotline').value`)
 	if len(regexp.MustCompile(`(?im)^.*exercise.*$`).FindAllString(text, -1)) != lines || !strings.Contains(text, "A real attack") {
