@@ -114,6 +114,7 @@ func (x *exercisers) playWithRealFlash() {
 	})
 	lead.open("/")
 	lead.see(injectOnNow + `:has-text("disconnected them")`)
+	lead.see(`#our-turn:has-text("A real attack") ~ .alarm .status.exercise`) // the real one stands above
 	lead.speak(codebook.Arabic)
 	lead.see(injectOnNow)
 	lead.picture("exercise-inject-ar")
@@ -142,7 +143,7 @@ func (x *exercisers) playWithRealFlash() {
 	liaison.see(`main blockquote:has-text("nothing more is done")`) // read before it is acknowledged
 	liaison.signShown()
 	liaison.see("#owes-nothing")
-	partner.checkHandover(0)
+	liaison.checkHandover(0)
 	x.checkFigures(begun, warned, acknowledged, asked, replied)
 }
 
@@ -210,14 +211,14 @@ func (x *exercisers) checkExports(practised, real string) {
 	}
 }
 
-// checkHandover waits until the proposed handover has the real attack, and so many lines about
-// exercises.
+// checkHandover expects the real attack in the handover, and so many lines about exercises. An
+// officer without a successor has only the list, and no proposed text.
 func (u *user) checkHandover(lines int) {
 	u.t.Helper()
 	u.open("/")
 	u.gone(`#now .card.exercise`)
 	u.open("/shift")
-	text := eval[string](u.page, `document.getElementById('text-hotline').value`)
+	text := eval[string](u.page, `document.getElementById('text-hotline')?.value ?? document.getElementById('open-hotline').innerText`)
 	if len(regexp.MustCompile(`(?im)^.*exercise.*$`).FindAllString(text, -1)) != lines || !strings.Contains(text, "A real attack") {
 		u.t.Errorf("want %d lines about exercises in the handover:\n%s", lines, text)
 	}
@@ -294,7 +295,9 @@ func (x *exercisers) playFromFile() {
 	partner.open(x.page)
 	partner.activate(`a[href$="/stop"]`)
 	partner.signShown()
-	lead.see(`#state:has-text("has stopped it")`)
+	lead.open("/")
+	lead.see(`#now .card.exercise:has-text("has stopped it")`)
+	lead.open(x.page)
 	lead.see(`#owed [data-signer=me] >> nth=1`) // deadlines run on
 	x.end(lead)
 }

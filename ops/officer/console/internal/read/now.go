@@ -157,6 +157,9 @@ func (n *nowPage) addExercises(r *web.Request, i *session.Session, l *board.List
 	}
 }
 
+// IsSetBack reports whether the card of an alarm stands below the real attacks.
+func (n *nowPage) IsSetBack(s hotline.Status) bool { return n.HasReal && s == hotline.Exercise }
+
 func (n *nowPage) addSituation(row *situationRow) {
 	row.Awaited = "" // each line says whose turn it is
 	switch row.Section {

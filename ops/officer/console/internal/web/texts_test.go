@@ -105,6 +105,9 @@ func checkGoCall(call *ast.CallExpr) error {
 	if receiver, _ := method.X.(*ast.Ident); !ok || receiver != nil && slices.Contains([]string{"fault", "prose"}, receiver.Name) {
 		return nil // The functions of these packages only have the same names.
 	}
+	if first, ok := call.Args[0].(*ast.SelectorExpr); ok && first.Sel.Name == "Book" {
+		return nil // a scenario's Say, whose keys package exercise tests
+	}
 	if sum, ok := call.Args[0].(*ast.BinaryExpr); ok && literalOf(sum.X) != "" {
 		return checkPrefix(table + "." + literalOf(sum.X))
 	}
