@@ -32,7 +32,8 @@ func newDrillCmd(a *cli.App) *cobra.Command {
 	cmd := cli.NewParentCmd("drill", "Announce, run and evaluate a scripted EXERCISE with other parties",
 		newDrillCheckCmd(a), newDrillAnnounceCmd(a), newDrillRunCmd(a), newDrillEvaluateCmd(a))
 	cmd.Long = `An exercise is a script that all parties have on their own machines: the steps of each party with their times, the expected results,
-and the marks for success. ops/deploy/drill.example.toml is one.
+and the marks for success. ops/deploy/drill.example.toml is one. A script with injects is for officers, who announce, join and end it in
+hotline console, where three scenarios are built in.
 
 It begins with consent. An operator of the leading party announces it (hotline drill announce): an ACTUAL advance notice, since that it
 is coming is no exercise, with its window and the SHA-256 of the script. Each other party acknowledges that in its own name (hotline ack).
@@ -61,6 +62,15 @@ func loadScript(path string) (*exercise.Script, error) {
 		return nil, unusableScriptError("correct the script", "%s: %v", path, err)
 	}
 	return s, nil
+}
+
+// keepScript gives the officer's desk the script, so that it can show and judge the exercise.
+func keepScript(s *cli.Session, path string) error {
+	text, err := chain.ReadFile(path, exercise.MaxFile)
+	if err == nil {
+		_, err = exercise.Keep(s.Settings.Home, text)
+	}
+	return err
 }
 
 func newDrillCheckCmd(a *cli.App) *cobra.Command {
@@ -153,6 +163,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 				return fault.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
+			s.Warn(keepScript(s, args[0]))
 			return SignAndSend(ctx, s, exercise.Announcement(s.Convention(), x, begins, urgency))
 		})(cmd, args)
 	}
@@ -177,6 +188,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
+			s.Warn(keepScript(s, args[0]))
 			d := drill.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
 				d.Confirm = func(ctx context.Context, step *exercise.Step, act *officer.Act) (review.Consent, error) {
