@@ -235,7 +235,7 @@ func (r *reader) findWaits(ctx context.Context, counts func(history.Draft) bool)
 		return cmp.Compare(a.Index, b.Index)
 	})
 	toOpen := seq.Filter(entries, r.needsOpening)
-	if err := r.Conn.OpenEntries(ctx, toOpen); err != nil {
+	if err := r.open(ctx, toOpen); err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(toOpen, func(e *history.Entry) bool { return e.Statement == nil }) {
@@ -254,6 +254,28 @@ func (r *reader) findWaits(ctx context.Context, counts func(history.Draft) bool)
 	}
 	r.figures.isStale = query.CheckCurrent(ctx) != nil
 	return findWaits(&r.Profile, r.figures.Made, entries, drafts), nil
+}
+
+// open fetches the statements of some entries, which are in the order of the log. Those of the two
+// periods come in pages, which cost the node far less than a request for each.
+func (r *reader) open(ctx context.Context, entries []*history.Entry) error {
+	const worthPages = 32
+	f := r.figures
+	inPeriods := seq.Filter(entries, func(e *history.Entry) bool { return f.PeriodBefore.From <= e.Time && e.Time < f.Until })
+	if f.Status == hotline.Actual && len(inPeriods) >= worthPages {
+		kinds := seq.Unique(seq.Map(inPeriods, func(e *history.Entry) hotline.Kind { return e.Kind }))
+		span := query.Period{Since: inPeriods[0].Time, Until: inPeriods[len(inPeriods)-1].Time + 1}
+		err := r.Conn.ForEachInPeriod(ctx, kinds, span, func(x query.Logged) error {
+			if e := r.entries[x.Statement.ID]; e != nil && r.needsOpening(e) {
+				e.Statement, e.Body = x.Statement, x.Body
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return r.Conn.OpenEntries(ctx, seq.Filter(entries, func(e *history.Entry) bool { return e.Statement == nil }))
 }
 
 // needsOpening reports whether a time needs what only the statement itself has: its signers, whom
