@@ -1,19 +1,30 @@
 // This script shows the task above each page of the desk, and the hint that fits the page. The
 // server lists the hints of the task; see the type hint in hints.go.
-const band = document.getElementById('practice');
-const coach = document.getElementById('coach');
-const view = document.getElementById('view');
+const band = /** @type {HTMLElement} */ (document.getElementById('practice'));
+const coach = /** @type {HTMLElement} */ (document.getElementById('coach'));
+const view = /** @type {HTMLElement} */ (document.getElementById('view'));
 const retryPause = 2000; // ms
+
+/** @typedef {HTMLElement & {value?: string, labels?: NodeListOf<HTMLElement>}} Control */
+
+/**
+ * Returns the elements below root that a selector matches.
+ * @param {ParentNode} root
+ * @param {string} selector
+ */
+function all(root, selector) {
+  return /** @type {Control[]} */ ([...root.querySelectorAll(selector)]);
+}
 
 /**
  * Returns the control that a hint points at, if the page has it and the hint applies.
  * @param {HTMLElement} hint
- * @returns {HTMLElement | undefined}
+ * @returns {Control | undefined}
  */
 function controlOf({ dataset }) {
-  const control = [...document.querySelectorAll(dataset.control)].find((e) => e.checkVisibility());
+  const control = all(document, String(dataset.control)).find((e) => e.checkVisibility());
   if (!control || !dataset.wants) return control;
-  const holder = dataset.in ? document.querySelector(dataset.in) : control;
+  const holder = dataset.in ? all(document, dataset.in)[0] : control;
   if (!holder) return undefined;
   const text = (holder.value ?? holder.textContent).trim();
   return text && text.includes(dataset.wants.trim()) ? undefined : control;
@@ -21,7 +32,7 @@ function controlOf({ dataset }) {
 
 /**
  * Returns what the officer reads on a control: its label, or else its own words.
- * @param {HTMLElement} control
+ * @param {Control} control
  */
 function wordsOf(control) {
   return (control.labels?.[0] ?? control).innerText.replace(/\s+/g, ' ').trim();
@@ -29,12 +40,15 @@ function wordsOf(control) {
 
 // point shows the first hint that applies, and draws a frame around its control.
 function point() {
+  /** @type {Element | undefined} */
   let framed;
-  for (const hint of coach.querySelectorAll('[data-control]')) {
+  for (const hint of all(coach, '[data-control]')) {
+    /** @type {Control | undefined} */
     const control = framed ? undefined : controlOf(hint);
     hint.toggleAttribute('hidden', !control);
     if (!control) continue;
-    const slot = hint.querySelector('.control'), words = wordsOf(control);
+    const [slot] = all(hint, '.control');
+    const words = wordsOf(control);
     if (slot.textContent !== words) slot.textContent = words;
     framed = control.closest('a, label') ?? control;
   }
@@ -43,7 +57,7 @@ function point() {
 }
 
 // renew fetches the task, one request at a time. An answer that is older than a change is dropped.
-let isRenewing = false, isOutdated = false, shown = '', retry;
+let isRenewing = false, isOutdated = false, shown = '', retry = 0;
 async function renew() {
   isOutdated = isRenewing;
   if (isRenewing) return;
@@ -67,15 +81,16 @@ async function renew() {
   if (!text || document.getElementById('coach-waits')) retry = setTimeout(renew, retryPause);
 }
 
-document.addEventListener('view', ({ detail }) => {
-  if (detail.moved) coach.ariaBusy = 'true';
+document.addEventListener('view', (event) => {
+  if (/** @type {CustomEvent<{moved: boolean}>} */ (event).detail.moved) coach.ariaBusy = 'true';
   renew();
 });
 view.addEventListener('input', point);
 new MutationObserver(point).observe(view, { subtree: true, childList: true, attributes: true });
 
 coach.addEventListener('click', ({ target }) => {
-  if (target.matches('.show-me, .control')) view.querySelector('[data-next]')?.scrollIntoView({ block: 'center' });
+  const isRequest = target instanceof Element && target.matches('.show-me, .control');
+  if (isRequest) view.querySelector('[data-next]')?.scrollIntoView({ block: 'center' });
 });
 new ResizeObserver(() => document.documentElement.style.setProperty('--band', band.offsetHeight + 'px')).observe(band);
 coach.ariaLive = 'polite';
