@@ -65,12 +65,14 @@ func loadScript(path string) (*exercise.Script, error) {
 }
 
 // keepScript gives the officer's desk the script, so that it can show and judge the exercise.
-func keepScript(s *cli.Session, path string) error {
+func keepScript(s *cli.Session, path string) {
 	text, err := chain.ReadFile(path, exercise.MaxFile)
 	if err == nil {
 		_, err = exercise.Keep(s.Settings.Home, text)
 	}
-	return err
+	if err != nil {
+		s.Warn(err)
+	}
 }
 
 func newDrillCheckCmd(a *cli.App) *cobra.Command {
@@ -163,7 +165,7 @@ func newDrillAnnounceCmd(a *cli.App) *cobra.Command {
 				return fault.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			s.Warn(keepScript(s, args[0]))
+			keepScript(s, args[0])
 			return SignAndSend(ctx, s, exercise.Announcement(s.Convention(), x, begins, urgency))
 		})(cmd, args)
 	}
@@ -188,7 +190,7 @@ func newDrillRunCmd(a *cli.App) *cobra.Command {
 			return err
 		}
 		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
-			s.Warn(keepScript(s, args[0]))
+			keepScript(s, args[0])
 			d := drill.Desk{Session: s.Session, Progress: func(line string) { printDrillProgress(s, line) }}
 			if !yes {
 				d.Confirm = func(ctx context.Context, step *exercise.Step, act *officer.Act) (review.Consent, error) {
