@@ -17,7 +17,10 @@ import (
 
 // TestExercise plays two exercises between XA and XB at their desks.
 func TestExercise(t *testing.T) {
-	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3})
+	withReplies := terms()
+	withReplies.Reply = withReplies.Acknowledge
+	b := newBedOf(t, network.Options{Parties: 2, Nodes: 1, Territory: network.SampleTerritory, Suite: hotline.Suite3,
+		Terms: withReplies})
 	a := &attempt{T: t, bed: b}
 	x := &exercisers{bed: b, lead: a.desk("XA-O1"), partner: a.desk("XB-O1"), liaison: a.desk("XB-L1")}
 	x.playWithRealFlash()
