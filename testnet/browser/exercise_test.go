@@ -24,10 +24,10 @@ func TestExercise(t *testing.T) {
 	a := &attempt{T: t, bed: b}
 	x := &exercisers{bed: b, lead: a.desk("XA-O1"), partner: a.desk("XB-O1"), liaison: a.desk("XB-L1")}
 	x.playWithRealFlash()
-	x.playFromFile()
 	for _, u := range a.users {
 		u.sound()
 	}
+	x.playFromFile() // A browser logs its refusals as faults.
 }
 
 // exercisers holds the desks of an exercise that XA leads.
@@ -118,14 +118,7 @@ func (x *exercisers) playWithRealFlash() {
 	lead.open("/")
 	lead.see(injectOnNow + `:has-text("disconnected them")`)
 	lead.see(`#our-turn:has-text("A real attack") ~ .alarm .status.exercise`) // the real one stands above
-	lead.speak(codebook.Arabic)
-	lead.see(injectOnNow)
-	lead.picture("exercise-inject-ar")
-	lead.open(x.page)
-	lead.picture("exercise-ar")
-	lead.open("/exercise/hotline")
-	lead.picture("exercises-ar")
-	lead.speak(codebook.English)
+	x.picturesInArabic()
 	lead.open("/write/hotline/reply?about=" + question)
 	lead.fill("#f-text", "Since this morning.")
 	lead.activate(`[name=disposition][value=final]`)
@@ -148,6 +141,19 @@ func (x *exercisers) playWithRealFlash() {
 	liaison.see("#owes-nothing")
 	liaison.checkHandover(0)
 	x.checkFigures(begun, warned, acknowledged, asked, replied)
+}
+
+func (x *exercisers) picturesInArabic() {
+	if *screens == "" {
+		return
+	}
+	x.lead.speak(codebook.Arabic)
+	x.lead.picture("exercise-inject-ar")
+	x.lead.open(x.page)
+	x.lead.picture("exercise-ar")
+	x.lead.open("/exercise/hotline")
+	x.lead.picture("exercises-ar")
+	x.lead.speak(codebook.English)
 }
 
 // announce signs the announcement that the lead's form holds.

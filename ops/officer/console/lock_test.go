@@ -38,7 +38,7 @@ func TestLockedDeskGuardsEveryRoute(t *testing.T) {
 	t.Parallel()
 	passes := strings.Fields(`/language /lock /search /hits/filter /print/{instrument} /print/{instrument}/{party}/{id}
 		/sheet/{sheet} /talk/{instrument} /traffic/{instrument} /together/{instrument} /test/{instrument}
-		/picture/{instrument} /shift/{instrument} /acknowledge/{instrument}/{id} /rota/{instrument}/{way}
+		/picture/{instrument} /shift/{instrument} /acknowledge/{instrument}/{id} /rota/{instrument}/{way} /exercise/{instrument}
 		/note/{instrument}/{party}/{id}`)
 	b := newBedOf(t, "O1", "cyber", "nuclear")
 	b.Console.site.Lock.LockAllConventions()
