@@ -38,7 +38,6 @@ var byHand = map[string]bool{
 	"name the right kind with --from, or correct the file":                         true,
 	"give the id that you know from elsewhere":                                     true,
 	"read the evaluation, and talk about it with the others":                       true,
-	"ask them to acknowledge it, as every party must":                              true,
 	"have them announce it":                                                        true,
 	"name the directory, mail or archive that holds them":                          true, "its PIN comes from passphrase in ID": true,
 	"run hotlined recover on the node: it prints the next step": true,
