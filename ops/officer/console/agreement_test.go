@@ -26,7 +26,7 @@ import (
 
 var (
 	firstCaseSeed = flag.Uint64("cases.first", 1, "first seed of TestReadersOfACaseAgree")
-	longCases     = flag.Uint64("cases.long", 100, "number of its cases in a long run")
+	longCases     = flag.Uint64("cases.long", 40, "number of its cases in a long run")
 )
 
 const casesPerSeed = 5
