@@ -213,10 +213,13 @@ func TestFiguresEqualTheNotes(t *testing.T) {
 			w.acknowledge("XA-L1", w.sign("XB-O1", "confirm "+asked.id+" --traffic "+traffic), 2*time.Minute)
 		}
 
-		w.pass(8 * time.Hour)
+		w.pass(5 * time.Hour)
+		detected := signed{at: w.net.Now()}
+		w.pass(3 * time.Hour)
 		warning := w.release("XA", "warn --yes --precedence FLASH --answer yes,yes,yes,yes --nature attack --category other "+
-			"--relation origin --state ongoing --to XB --observation 198.51.100.8:4000->203.0.113.5:443", 9*time.Minute)
-		w.notes["warning"] = slices.Clone(w.notes["release"][2:])
+			"--relation origin --state ongoing --to XB --observation 198.51.100.8:4000->203.0.113.5:443 --detected "+
+			detected.at.UTC().Format(time.RFC3339Nano), 9*time.Minute)
+		w.note("warning", detected)
 		w.acknowledge("XB-L1", warning, 4*time.Minute)
 
 		w.sign("XB-O1", "send text --to XA --status EXERCISE --text Practice")
@@ -359,8 +362,8 @@ func TestFiguresOfAnExercise(t *testing.T) {
 		if page := w.checkPages("exercise", "--exercise "+notice.id+" --script "+file); !strings.Contains(page, "&lt;script&gt;it") {
 			w.Error("the page lacks the inject as text")
 		}
-		if month := w.figures("XA-L1", "").Times; len(month) != 2 || month["our_acknowledgement"].Count != 1 {
-			w.Errorf("the month has more than the announcement and the real message: %+v", month)
+		if month := w.figures("XA-L1", "").Times; len(month) != 1 || month["our_acknowledgement"].Count != 1 {
+			w.Errorf("the month has more than the real message: %+v", month)
 		}
 	})
 }

@@ -24,6 +24,10 @@ func (s *Composer) EndOfExercise(ctx context.Context, e *exercise.Exercise) (lis
 	if err != nil {
 		return nil, err
 	}
+	// The word comes first, so that no report takes what follows for the officers' work.
+	if !e.IsOver(s.Time()) {
+		list = append(list, e.Message(&s.Profile, exercise.End))
+	}
 	var closed []hotline.ID
 	for _, d := range e.Owed(status) {
 		kind, subject := exercise.ClosingKind(d.Class), subjectOfClosing(e, &d)
@@ -40,9 +44,6 @@ func (s *Composer) EndOfExercise(ctx context.Context, e *exercise.Exercise) (lis
 			return nil, err
 		}
 		list = append(list, m)
-	}
-	if !e.IsOver(s.Time()) {
-		list = append(list, e.Message(&s.Profile, exercise.End))
 	}
 	return list, nil
 }

@@ -70,6 +70,9 @@ func OfReport(r *Report) (*List, *Board) {
 	open := r.Open
 	open.Status = &r.Status
 	l := open.List(r.Made)
+	if r.Since != 0 {
+		rows = without(rows, func(a AttackRow) bool { return l.IsOfPastExercise(a.ID.ID, &a.ID, r.Made) })
+	}
 	return l, Of(l, rows)
 }
 

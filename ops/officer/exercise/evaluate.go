@@ -16,8 +16,11 @@ const (
 	Missing Outcome = "missing" // the deadline has passed without the event
 	Open    Outcome = "open"    // the event may still happen in time
 	// Unseen means that this party's ledger cannot judge the event: it is between two other
-	// parties, or its inject never appeared.
+	// parties, or is timed from an inject of another party.
 	Unseen Outcome = "unseen"
+	// NotDue means that nobody owed the event when the exercise was over: its time had not run out,
+	// or what it was to follow never came.
+	NotDue Outcome = "not-due"
 )
 
 // Result says whether one event that the exercise expects, such as an acknowledgement, happened in
@@ -89,6 +92,7 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	v := &Evaluation{Party: r.Party, Case: r.Case, Status: hotline.Exercise, T0: r.T0, Adopted: r.Adopted,
 		Assessed: r.Assessed, Ways: deliveryTimelines(r), Results: []Result{}}
 	pass := Pass{OnTime: 100}
+	r = r.Played()
 	if s == nil {
 		v.Results = evaluateWithoutScript(r, terms)
 	} else {
@@ -99,6 +103,9 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 		}
 	}
 	for i := range v.Results {
+		if r.IsStopped && v.Results[i].Outcome == Open {
+			v.Results[i].Outcome, v.Results[i].Why = NotDue, "the exercise was over before that"
+		}
 		switch v.Results[i].Outcome {
 		case Met:
 			v.OnTime++
@@ -114,8 +121,9 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	if v.Judged > 0 {
 		v.Share = 100 * v.OnTime / v.Judged
 	}
-	v.AllMet = v.Judged > 0 && v.OnTime == v.Judged
-	v.Passed = v.Judged > 0 && v.Open == 0 && v.Share >= pass.OnTime && v.Missing <= pass.Missing
+	isComplete := !slices.ContainsFunc(v.Results, func(x Result) bool { return x.Outcome == NotDue })
+	v.AllMet = isComplete && v.Judged > 0 && v.OnTime == v.Judged
+	v.Passed = isComplete && v.Judged > 0 && v.Open == 0 && v.Share >= pass.OnTime && v.Missing <= pass.Missing
 	return v
 }
 
@@ -145,7 +153,11 @@ func evaluateWithoutScript(r *Record, terms *hotline.Terms) []Result {
 func (r *Record) judgeScriptExpectation(s *Script, found Matches, x Expectation, terms *hotline.Terms) Result {
 	of := s.Step(x.Of)
 	if r.Party != of.Party && r.Party != x.From {
-		return Result{Expectation: x, Outcome: Unseen, Why: "neither side is " + string(r.Party)}
+		res := Result{Expectation: x, Outcome: Unseen, Why: "neither side is " + string(r.Party)}
+		if st := found[of.ID]; st != nil && x.Is == Tendered {
+			res.Statement, res.At, res.By = st.ID, st.At, st.By
+		}
+		return res
 	}
 	begun, isInjected := r.T0, false
 	if inject := s.Step(of.Of); inject != nil && inject.Do == Inject && inject.Party == r.Party {
@@ -167,12 +179,17 @@ func (r *Record) judgeScriptExpectation(s *Script, found Matches, x Expectation,
 		res.Due = r.T0 + hotline.Time(of.At+x.Within)
 	}
 	wasAsked := !isInjected || begun != 0
+	// People set the pace of a script with injects, so a step is not due before what it follows.
+	follows := s.Step(of.Of)
+	isWaiting := s.HasInjects() && (x.Is != Tendered || follows != nil && follows.Do != Inject && found[follows.ID] == nil)
 	switch {
 	case !wasAsked && r.Closed != 0:
-		return Result{Expectation: x, Outcome: Unseen, Why: "the inject " + of.Of + " never appeared"}
-	case !wasAsked:
+		return Result{Expectation: x, Outcome: NotDue, Why: "the inject " + of.Of + " never appeared"}
+	case isWaiting && r.Closed != 0:
+		return Result{Expectation: x, Outcome: NotDue, Why: "what it was to follow was never sent"}
+	case !wasAsked, isWaiting:
 		res.Due = 0
-	case r.T0 > 0 && (r.Now >= res.Due || s.HasInjects() && r.Closed != 0):
+	case r.T0 > 0 && (r.Now >= res.Due || s.HasInjects() && r.Closed != 0 && !r.IsStopped):
 		res.Outcome = Missing
 	}
 	return res

@@ -180,11 +180,15 @@ func (e *Exercise) Select(later []*history.Entry) (list []*history.Entry) {
 func (e *Exercise) Follow(p *home.Profile, now hotline.Time, notice *history.Case, selected []*history.Entry) {
 	consented := e.followConsent(notice)
 	e.Joined = []Act{e.Announced}
-	e.Record = *NewRecord(p, now, e.takeStatements(p, selected))
+	statements, afterEnd := e.takeStatements(p, selected)
+	e.Record = *NewRecord(p, now, statements)
 
 	r := &e.Record
+	for i := range r.Statements {
+		r.Statements[i].IsAfterEnd = afterEnd[r.Statements[i].ID]
+	}
 	if e.Stopped != nil {
-		r.Closed = e.Stopped.At
+		r.Closed, r.IsStopped = e.Stopped.At, e.Stopped.At < e.Until
 	} else if e.IsOver(now) {
 		r.Closed = min(now, e.Until)
 	}
@@ -223,9 +227,12 @@ func (e *Exercise) followConsent(c *history.Case) (at hotline.Time) {
 // takeStatements notes the signals, and returns the other statements of the exercise. The first
 // statement of a case decides for all of it: it must come while the exercise is open, and bear no
 // other script's mark.
-func (e *Exercise) takeStatements(p *home.Profile, selected []*history.Entry) (list []*history.Entry) {
+func (e *Exercise) takeStatements(p *home.Profile, selected []*history.Entry) (list []*history.Entry,
+	afterEnd map[hotline.ID]bool) {
 	cases, ids := map[hotline.CaseID]bool{}, map[hotline.ID]bool{}
+	afterEnd = map[hotline.ID]bool{}
 	for _, x := range selected {
+		afterEnd[x.ID] = e.Stopped != nil
 		text := history.TextOf(x.Body)
 		if signal, of := readSignal(text); signal != "" && x.Kind == hotline.KindText {
 			if of == short(e.ID) {
@@ -252,7 +259,7 @@ func (e *Exercise) takeStatements(p *home.Profile, selected []*history.Entry) (l
 			list = append(list, x)
 		}
 	}
-	return list
+	return list, afterEnd
 }
 
 func (e *Exercise) takeSignal(id hotline.ID, a Act) {

@@ -49,7 +49,7 @@ func (e *Exercise) Injects(now hotline.Time) (list []ShownInject) {
 	if e.Script == nil {
 		return nil
 	}
-	steps, found := e.Script.Steps, e.Record.Match(e.Script)
+	steps, found := e.Script.Steps, e.Record.Played().Match(e.Script)
 	for i := range steps {
 		if steps[i].Do != Inject {
 			continue

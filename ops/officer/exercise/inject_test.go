@@ -141,10 +141,30 @@ func TestOfficersMeetAFloodWithoutMarks(t *testing.T) {
 	for _, x := range v.Results {
 		got = append(got, x.Outcome)
 	}
-	if want := "[missing missing missing missing met open met met]"; fmt.Sprint(got) != want {
+	if want := "[missing not-due not-due not-due met open met met]"; fmt.Sprint(got) != want {
 		t.Errorf("%v, want %s", got, want)
 	}
 	if x := v.Results[4]; x.By != "XA-O1" || x.At-x.Since != 40_000 {
 		t.Errorf("the request to XC: %+v", x)
+	}
+}
+
+// Promise: what is sent after the end earns nothing, and nobody has missed a step that was not yet due.
+func TestOnlyPlayCounts(t *testing.T) {
+	s := exercise.BuiltIns[1].Between("XA", []hotline.Party{"XB"})
+	request := exercise.Statement{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XA", To: []hotline.Party{"XB"},
+		Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}}, Precedence: hotline.Immediate, At: t0 + 1000,
+		Received: map[hotline.Party]hotline.Time{"XB": t0 + 1000}}
+	closing := exercise.Statement{ID: hotline.ID{2}, Kind: hotline.KindReply, From: "XB", To: []hotline.Party{"XA"},
+		Case: request.Case, Re: &request.ID, At: t0 + 3000, IsAfterEnd: true}
+	e := &exercise.Exercise{Script: s, Record: exercise.Record{Party: "XB", T0: t0, Closed: t0 + 2000, IsStopped: true,
+		Now: t0 + 86_400_000, Statements: []exercise.Statement{request, closing}}}
+
+	terms, _ := hotline.Profile("crisis")
+	if v := exercise.Evaluate(s, &e.Record, &terms); v.Judged != 0 || v.Passed {
+		t.Errorf("got %+v, want nothing judged", v.Results)
+	}
+	if shown := e.Injects(e.Record.Now); len(shown) != 1 || shown[0].IsDone {
+		t.Errorf("got the injects %+v, want one that is not done", shown)
 	}
 }

@@ -27,6 +27,7 @@ type Record struct {
 	Now      hotline.Time // the current time by the clock of the node that was asked
 	// Closed is when the exercise was stopped or ended, or its window closed; 0 before that.
 	Closed     hotline.Time
+	IsStopped  bool        // a party has stopped or ended it before its window closed
 	Statements []Statement // in the order of the ledger
 	IsPartial  bool        // some statements were not read
 }
@@ -47,6 +48,7 @@ type Statement struct {
 	Precedence hotline.Precedence
 	Interim    bool
 	SaysEnded  bool // a victim says in it that the traffic has ended
+	IsAfterEnd bool // it came after the signal to stop or to end, and so only tidies up
 	// At is when the sender's ledger recorded the statement.
 	At       hotline.Time
 	Received map[hotline.Party]hotline.Time // when each addressee's ledger recorded the statement
@@ -100,6 +102,16 @@ func (r *Record) add(p *home.Profile, e *history.Entry) {
 	case h.From != r.Party && r.Assessed == 0:
 		r.Assessed = h.Assessed
 	}
+}
+
+// Played returns the record up to the signal to stop or to end, if there was one.
+func (r *Record) Played() *Record {
+	played := *r
+	if r.IsStopped {
+		played.Now = r.Closed
+	}
+	played.Statements = slices.DeleteFunc(slices.Clone(r.Statements), func(st Statement) bool { return st.IsAfterEnd })
+	return &played
 }
 
 // Matches holds the statement of each step that has one, by the step's id.

@@ -18,6 +18,8 @@ type AfterAction struct {
 	Name    string          `json:"name,omitempty"` // of the script; absent if this desk lacks it
 	Parties []hotline.Party `json:"parties"`
 	IsOver  bool            `json:"over"`
+	// StoppedBy is the party that has stopped or ended it before its time, if any.
+	StoppedBy hotline.Party `json:"stopped_by,omitempty"`
 	// Injects holds those of our party. Our log cannot show when another party saw its own.
 	Injects      []Inject      `json:"injects"`
 	Expectations []Expectation `json:"expectations"`
@@ -76,6 +78,12 @@ func ReadExercise(ctx context.Context, log *cases.Reader, id string, given ...*e
 			return nil, err
 		}
 	}
+	for _, st := range record.Statements {
+		if st.IsAfterEnd {
+			delete(r.entries, st.ID)
+		}
+	}
+	r.until = record.Played().Now
 	waits, err := r.findWaits(ctx, func(d history.Draft) bool {
 		isInWindow := d.Since >= f.From && d.Since < f.Until
 		return isInWindow || slices.Contains(record.Cases, *cmp.Or(d.Statement.InCase(), new(hotline.CaseID)))
@@ -90,6 +98,9 @@ func ReadExercise(ctx context.Context, log *cases.Reader, id string, given ...*e
 func newAfterAction(e *exercise.Exercise, terms *hotline.Terms) *AfterAction {
 	a := &AfterAction{ID: e.ID, Parties: e.Parties(), IsOver: e.IsOver(e.Record.Now), of: e,
 		Injects: []Inject{}, Expectations: []Expectation{}}
+	if e.Record.IsStopped {
+		a.StoppedBy = e.Stopped.Party
+	}
 	if e.Script != nil {
 		a.Name = e.Script.Name
 		a.addInjects()

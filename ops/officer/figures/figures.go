@@ -32,7 +32,7 @@ type Measure string
 // The measures.
 const (
 	Warning              Measure = "warning" // from our detection, for each state to be warned
-	Release              Measure = "release" // from signing a draft to its entry in the log
+	Release              Measure = "release" // from the review of a draft to its entry in the log
 	OurAcknowledgement   Measure = "our_acknowledgement"
 	OurAnswer            Measure = "our_answer" // from a request to the first answer
 	OurEnd               Measure = "our_end"    // from a request to stop to the last confirmed end

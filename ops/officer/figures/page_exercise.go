@@ -24,6 +24,9 @@ func (w pageWriter) addExercise(p *Page) {
 	if !a.IsOver {
 		p.Warnings = append(p.Warnings, w.say("running"))
 	}
+	if a.StoppedBy != "" {
+		p.Warnings = append(p.Warnings, w.say("stopped", "party", string(a.StoppedBy), "time", minuteOf(f.Until)))
+	}
 	if a.of.Script == nil {
 		p.Warnings = append(p.Warnings, w.say("no-script"))
 	}
@@ -33,6 +36,10 @@ func (w pageWriter) addExercise(p *Page) {
 		"missed", strconv.Itoa(missed), "open", strconv.Itoa(a.count(exercise.Open)))
 	// The convention's deadlines are in the tables. Here they would seem to contradict the script's.
 	p.Summary = []Sentence{{result, late+missed > 0}}
+	if notDue, elsewhere := a.count(exercise.NotDue), a.count(exercise.Unseen); notDue+elsewhere > 0 {
+		rest := w.say("not-judged", "early", strconv.Itoa(notDue), "elsewhere", strconv.Itoa(elsewhere))
+		p.Summary = append(p.Summary, Sentence{rest, false})
+	}
 	p.Tables = slices.Insert(p.Tables, 0, w.injects(a), w.expectations(a))
 }
 
@@ -56,7 +63,19 @@ func (w pageWriter) injects(a *AfterAction) *Table {
 
 // outcomeCodes gives the codebook's word for each outcome.
 var outcomeCodes = map[exercise.Outcome]string{exercise.Met: "in-time", exercise.Late: "late",
-	exercise.Missing: "not-done", exercise.Open: "running", exercise.Unseen: "not-shown"}
+	exercise.Missing: "not-done", exercise.Open: "running"}
+
+func (w pageWriter) outcome(x *Expectation) string {
+	switch {
+	case x.Outcome == exercise.NotDue:
+		return w.say("not-due")
+	case x.Outcome == exercise.Unseen && x.isDone:
+		return w.say("done-there", "party", string(x.Party))
+	case x.Outcome == exercise.Unseen:
+		return w.say("judged-there", "party", string(x.Party))
+	}
+	return w.Word("outcome", outcomeCodes[x.Outcome])
+}
 
 func (w pageWriter) expectations(a *AfterAction) *Table {
 	t := &Table{ID: "expectations", Heading: w.say("expectations"),
@@ -76,11 +95,11 @@ func (w pageWriter) expectations(a *AfterAction) *Table {
 		if x.By != "" {
 			who = w.Isolate(x.By)
 		}
-		if x.isDone {
+		if x.isDone && x.Outcome != exercise.Unseen {
 			took = w.length(x.Took, false)
 		}
 
-		result := Cell{w.Word("outcome", outcomeCodes[x.Outcome]), x.Outcome == exercise.Late || x.Outcome == exercise.Missing}
+		result := Cell{w.outcome(&x), x.Outcome == exercise.Late || x.Outcome == exercise.Missing}
 		t.Lines = append(t.Lines, Line{Cells: []Cell{{Text: w.say("is-"+string(x.Is), "party", string(x.Party), "what", what)},
 			{Text: allowed}, {Text: who}, {Text: took}, result}})
 	}

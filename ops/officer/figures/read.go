@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/cases"
+	"example.org/hotline/ops/officer/exercise"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/query"
@@ -59,6 +60,7 @@ type reader struct {
 	status  *desk.StatusView
 	figures *Figures
 	entries map[hotline.ID]*history.Entry
+	until   hotline.Time // open waits count up to this time
 }
 
 func newReader(ctx context.Context, log *cases.Reader, of hotline.Status) (*reader, error) {
@@ -72,7 +74,7 @@ func newReader(ctx context.Context, log *cases.Reader, of hotline.Status) (*read
 	}
 	f := &Figures{Party: log.Party(), Officer: log.Self.Name, Made: cmp.Or(status.Clock, log.Time()), Status: of,
 		IsPractice: log.Settings.IsPractice, zone: log.Now().Location()}
-	return &reader{Reader: log, status: status, figures: f, entries: map[hotline.ID]*history.Entry{}}, nil
+	return &reader{Reader: log, status: status, figures: f, entries: map[hotline.ID]*history.Entry{}, until: f.Made}, nil
 }
 
 func (r *reader) getsOfficers() bool { return r.Self.Has(hotline.Authority) }
@@ -235,12 +237,14 @@ func (r *reader) findWaits(ctx context.Context, counts func(history.Draft) bool)
 		return cmp.Compare(a.Index, b.Index)
 	})
 	toOpen := seq.Filter(entries, r.needsOpening)
-	if err := r.open(ctx, toOpen); err != nil {
+	if err := r.Conn.OpenEntries(ctx, toOpen); err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(toOpen, func(e *history.Entry) bool { return e.Statement == nil }) {
 		r.figures.IsPartial = true
 	}
+	// An announcement is ACTUAL, but belongs to its exercise.
+	entries = slices.DeleteFunc(entries, func(e *history.Entry) bool { return exercise.Announced(&r.Profile, e) != nil })
 
 	var drafts []history.Draft
 	if r.status.Drafts > 0 {
@@ -253,39 +257,20 @@ func (r *reader) findWaits(ctx context.Context, counts func(history.Draft) bool)
 		})
 	}
 	r.figures.isStale = query.CheckCurrent(ctx) != nil
-	return findWaits(&r.Profile, r.figures.Made, entries, drafts), nil
-}
-
-// open fetches the statements of some entries, which are in the order of the log. Those of the two
-// periods come in pages, which cost the node far less than a request for each.
-func (r *reader) open(ctx context.Context, entries []*history.Entry) error {
-	const worthPages = 32
-	f := r.figures
-	inPeriods := seq.Filter(entries, func(e *history.Entry) bool { return f.PeriodBefore.From <= e.Time && e.Time < f.Until })
-	if f.Status == hotline.Actual && len(inPeriods) >= worthPages {
-		kinds := seq.Unique(seq.Map(inPeriods, func(e *history.Entry) hotline.Kind { return e.Kind }))
-		span := query.Period{Since: inPeriods[0].Time, Until: inPeriods[len(inPeriods)-1].Time + 1}
-		err := r.Conn.ForEachInPeriod(ctx, kinds, span, func(x query.Logged) error {
-			if e := r.entries[x.Statement.ID]; e != nil && r.needsOpening(e) {
-				e.Statement, e.Body = x.Statement, x.Body
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return r.Conn.OpenEntries(ctx, seq.Filter(entries, func(e *history.Entry) bool { return e.Statement == nil }))
+	return findWaits(&r.Profile, r.until, entries, drafts), nil
 }
 
 // needsOpening reports whether a time needs what only the statement itself has: its signers, whom
-// an assessment names, or the other party's signed times.
+// an assessment names, what a notice announces, the time of a detection, or the other party's
+// signed times.
 func (r *reader) needsOpening(e *history.Entry) bool {
 	isResponse := e.Kind == hotline.KindAcknowledgement || e.Kind == hotline.KindReply ||
 		e.Kind == hotline.KindAssistanceResponse
 	switch {
 	case e.Kind == hotline.KindAssessment:
 		return e.Verdict == hotline.Notifiable
+	case e.Kind == hotline.KindAdvanceNotice, e.Kind == hotline.KindDetection:
+		return true
 	case e.Time < r.figures.PeriodBefore.From:
 		return false
 	case e.From != r.Party():

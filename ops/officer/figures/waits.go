@@ -175,7 +175,8 @@ func isOursToRelease(p *home.Profile, e *history.Entry) bool {
 	return e.From == p.Party() && len(e.Kind.Rules().Authors) > 1
 }
 
-// addRelease times a statement that a second officer has signed, or must sign if logged is 0.
+// addRelease times a statement that a second officer has signed, or must sign if logged is 0. The
+// log does not say when the first officer signed, so the wait includes that officer's review.
 func (f *waitFinder) addRelease(h *hotline.Header, logged hotline.Time) {
 	if len(h.Authors) < 2 {
 		return
@@ -197,10 +198,16 @@ func (f *waitFinder) addWarnings(file *casefile.File) {
 		return
 	}
 	w := wait{measure: Warning, precedence: detection.Precedence, began: detection.Time}
+	// Deadlines run from our log's entry, but the victim has waited since the detection itself.
+	var earlier hotline.Time
+	if st := f.entries[detection.ID].Statement; st != nil && st.Header.Detected != 0 {
+		earlier = max(0, w.began-st.Header.Detected)
+	}
+
 	assessBy := f.termOf(hotline.DutyAssess, w.precedence, w.began)
 	assessments := file.Standing(hotline.KindAssessment)
 	if assessments == nil {
-		f.add(w, w.began, 0, assessBy)
+		f.add(w, w.began-earlier, 0, assessBy+earlier)
 		return
 	}
 	wasAssessedLate := assessments[0].Time-w.began >= assessBy
@@ -228,7 +235,7 @@ func (f *waitFinder) addWarnings(file *casefile.File) {
 		if alert != nil {
 			end, w.officer = alert.Time, f.officerOf(f.entries[alert.ID])
 		}
-		f.add(w, w.began, end, term)
+		f.add(w, w.began-earlier, end, term+earlier)
 	}
 }
 
