@@ -70,7 +70,11 @@ func (p *practiceCommand) run(ctx context.Context, out, errOut io.Writer) error 
 		}
 		err = errors.Join(err, w.Close())
 	}
-	return asRunFailure(errors.Join(err, os.RemoveAll(dir)))
+	err = errors.Join(err, os.RemoveAll(dir))
+	if err == nil {
+		fmt.Fprintf(out, "\n%s\n", practice.Ended(language))
+	}
+	return asRunFailure(err)
 }
 
 // serve starts the network, and runs the desk and the programs around it until ctx ends.

@@ -44,7 +44,11 @@ func TestPractice(t *testing.T) {
 
 func (p *trainee) goAstrayAndFinish() {
 	p.click("#begin")
+	p.await(settledHint)
+	p.click(settledHint + " .control")
+	p.see("[data-next]:focus-within")
 	p.finish("acknowledge")
+	p.see("#task-done")
 
 	// The officer says out of turn that the attack of the FLASH has ended, at a desk that was locked
 	// by mistake. Nobody had asked to stop it, so that finishes no task.
@@ -62,15 +66,35 @@ func (p *trainee) goAstrayAndFinish() {
 		p.keep("narrow")
 		p.must(p.Size(1280, 800))
 	}
+	p.click("#begin-alert") // without a log
+	p.see("[data-key=no-log]")
+	p.followUntil(".view-door")
+	p.click(`[data-key=paste-empty] .copy-log`)
+	p.see(`[data-key=paste-empty] :is(.if-copied, .if-not-copied):visible`)
 	p.followUntil(".view-warn")
 	p.must(p.Goto(eval[string](p.page, "location.href"))) // a reload
+	p.see(`[data-key=nature] .row-name:not(:empty)`)
+	p.followUntil(`[data-key=urgency]:not([hidden])`)
+	p.checkOutOfView()
 	p.finish("warn")
 
 	if *astray {
 		p.spoilWarning()
 	}
+	p.followUntil(`[data-key=tick]:not([hidden])`)
+	p.see(`[data-key=tick] .row-name:not(:empty)`)
+	p.checkDownload()
 	p.finish("correct")
+
+	p.followUntil(".view-door")
+	p.click("#f-observation")
+	p.must(p.Type("SRC=198.51.100.23 DST=203.0.113.88")) // from the log of the warning
+	p.await(`[data-key=paste-earlier]:not([hidden])`)
 	p.finish("stop")
+
+	p.followUntil(".view-shift")
+	successor := eval[string](p.page, `document.querySelector('form[action^="/shift/"] select').value`)
+	p.see(fmt.Sprintf(`[data-task=hand-over]:has-text(%q)`, successor))
 	p.finish("hand-over")
 
 	log := p.readLog()
@@ -78,7 +102,40 @@ func (p *trainee) goAstrayAndFinish() {
 	p.checkResults([]string{"acknowledge", "warn", "correct", "stop", "hand-over"}, []time.Time{log.flash,
 		log.ours[hotline.KindAcknowledgement][0], log.ours[hotline.KindAlert][0], last(hotline.KindSupplement),
 		last(hotline.KindInformation), last(hotline.KindHandover)})
+	p.must(p.Goto(p.origin() + "/"))
+	p.see("#results")
 	p.interrupt()
+	p.see("#ended")
+	p.gone("#stopped")
+	p.gone("#results")
+	p.keep("interrupted")
+	_, err := p.Faults() // The browser has logged each request that found the desk gone.
+	p.must(err)
+}
+
+// checkOutOfView wants the hint to say that its control is below the screen, until it is shown.
+func (p *trainee) checkOutOfView() {
+	p.t.Helper()
+	p.must(p.Eval("scrollTo(0, 0)", nil))
+	p.see(settledHint + " .if-below")
+	p.keep("below")
+	p.click(settledHint + " .show-me")
+	p.gone(settledHint + " :is(.if-above, .if-below)")
+}
+
+// checkDownload wants the name of a case's export to say that it is from a practice.
+func (p *trainee) checkDownload() {
+	p.t.Helper()
+	const export = `a[href^="/export/"]`
+	p.await(export)
+	name := eval[string](p.page, `new Promise((done) => {
+		navigation.addEventListener('navigate', (e) => done(e.downloadRequest), { once: true });
+		setTimeout(done, 20000, 'no download');
+		document.querySelector('`+export+`').click();
+	})`)
+	if !strings.HasPrefix(name, "practice-hotline-") {
+		p.t.Errorf("the export is saved as %q", name)
+	}
 }
 
 // spoilWarning leaves the case, and then ticks the address in the wrong list. After that the desk
@@ -191,8 +248,8 @@ func (p *trainee) followUntil(goal string) {
 		key := eval[string](p.page, followHint)
 		followed = append(followed, key)
 		// The desk answers a pasted log or a form's last answer after a pause.
-		if key == "paste" || key == "missing" {
-			p.await(`#coach:not(:has([data-key="` + key + `"]:not([hidden])))`)
+		if kind, _, _ := strings.Cut(key, "-"); kind == "paste" || kind == "missing" {
+			p.await(`#coach:not(:has([data-key^="` + kind + `"]:not([hidden])))`)
 		}
 	}
 	p.must(fmt.Errorf("the hints %q do not lead to %s", followed, goal))

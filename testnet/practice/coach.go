@@ -66,6 +66,8 @@ type panel struct {
 
 	Task          task // "" after the last
 	Number, Count string
+	Previous      string // the number of the task before, which is done; "" for the first
+	Successor     string
 	MustWarnAgain bool
 	Hints         []hint
 	WaitsFor      string // the key of a text, if there are no hints
@@ -83,7 +85,12 @@ func (p *Practice) newPanel(s speaker, x *progress) *panel {
 		return page
 	}
 
-	page.Number = strconv.Itoa(slices.Index(tasks, page.Task) + 1)
+	before := slices.Index(tasks, page.Task)
+	page.Number = strconv.Itoa(before + 1)
+	if before > 0 {
+		page.Previous = strconv.Itoa(before)
+	}
+	page.Successor = p.successor
 	page.Hints = x.hints(p.observer.Settings.Instrument())
 	page.MustWarnAgain = x.mustWarn() && x.reported != 0 && !x.hasDraft
 	page.WaitsFor = "wait-neighbour"

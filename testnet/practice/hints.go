@@ -40,10 +40,17 @@ type hint struct {
 	// If Wants is set, the hint applies only while the text of the control lacks that, or the text
 	// of the element In. anyText is for a field that must not stay empty.
 	Wants, In string
+	Rejects   string // if set, the hint applies only while that same text has this
 	Log       string // to paste
 }
 
 const anyText = " "
+
+// These select where a log is pasted, and where the form of a warning shows it.
+const (
+	pasteBox    = ".view-door #f-observation"
+	warningRows = ".view-warn #rows"
+)
 
 var (
 	passphraseHint = hint{Key: "passphrase", Control: "main [type=password]", Wants: network.Passphrase}
@@ -96,7 +103,8 @@ func (x *progress) mustWarn() bool {
 func warnHints(log string) []hint {
 	return append([]hint{
 		signHint,
-		{Key: "choose", Control: "#nav-warn", Wants: wrongSource, In: ".view-warn #rows"},
+		{Key: "no-log", Control: "#nav-warn", Wants: wrongSource, In: warningRows},
+		{Key: "nature", Control: ".view-warn [name=nature][value=attack]:not(:checked)"},
 		{Key: "write", Control: ".view-warn #f-text", Wants: anyText},
 		{Key: "urgency", Control: ".view-warn [name=precedence][value=FLASH]:not(:checked)"},
 		{Key: "actual", Control: ".view-warn [name=status][value=ACTUAL]:not(:checked)"},
@@ -114,16 +122,18 @@ func askHints(log string) []hint {
 		{Key: "choose", Control: form + " [name=request][value=stop]:not(:checked)"},
 		{Key: "missing", Control: form + " [aria-invalid=true]", Wants: anyText},
 		{Key: "check", Control: form + " #act"},
+		{Key: "earlier-log", Control: "#nav-warn", Rejects: ourTarget, In: warningRows},
+		{Key: "paste-earlier", Control: pasteBox, Rejects: ourTarget, Log: log},
 	}, reportHints(log, theirSource, hotline.KindInquiry)...)
 }
 
 // reportHints lead through "Report an attack" to the form of a kind. The log lists source.
 func reportHints(log, source string, k hotline.Kind) []hint {
-	const box = ".view-door #f-observation"
 	return []hint{
-		{Key: "paste", Control: box, Wants: source, Log: log},
+		{Key: "paste-empty", Control: pasteBox, Wants: anyText, Log: log},
+		{Key: "paste", Control: pasteBox, Wants: source, Log: log},
 		{Key: "who-attacks", Control: fmt.Sprintf("#begin-%s[data-proposed]", k)},
-		{Key: "paste", Control: box, Log: log},
+		{Key: "paste", Control: pasteBox, Log: log},
 		{Key: "choose", Control: "#nav-warn"},
 	}
 }

@@ -8,6 +8,7 @@ package practice
 
 import (
 	"context"
+	"fmt"
 	"sync/atomic"
 
 	"example.org/hotline/hotline"
@@ -22,6 +23,7 @@ type Practice struct {
 	xa, xb    *network.Party
 	observer  *officer.Session // reads XA's log and drafts
 	neighbour *officer.Session // XB's liaison
+	successor string           // to whom the desk proposes to hand over
 
 	// begunIn is the officer's language when they chose to begin, or nil until then.
 	begunIn atomic.Pointer[codebook.Language]
@@ -40,6 +42,9 @@ func Open(ctx context.Context, w *network.Network) (*Practice, error) {
 	}
 	p := &Practice{xa: w.Parties[0], xb: w.Parties[1]}
 	var err error
+	if p.successor, err = firstSuccessor(ctx, p.Officer()); err != nil {
+		return nil, err
+	}
 	if p.observer, err = network.OpenSession(ctx, p.xa.Officer("R1")); err != nil {
 		return nil, err
 	}
@@ -48,6 +53,20 @@ func Open(ctx context.Context, w *network.Network) (*Practice, error) {
 		return nil, err
 	}
 	return p, nil
+}
+
+func firstSuccessor(ctx context.Context, o *network.Officer) (string, error) {
+	s, err := network.OpenSession(ctx, o)
+	if err != nil {
+		return "", err
+	}
+	defer s.Close()
+
+	successors := s.Profile().Successors()
+	if len(successors) == 0 {
+		return "", fmt.Errorf("nobody can take over from %s", o.Name)
+	}
+	return successors[0].Answer, nil
 }
 
 // Officer returns the post of whoever practises.

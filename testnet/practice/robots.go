@@ -34,8 +34,7 @@ func (p *Practice) Play(ctx context.Context, warn func(error)) {
 			err = p.sendFlash(ctx, *language)
 			hasWarned = err == nil
 		}
-		err = errors.Join(err, p.releaseDrafts(ctx),
-			story.AcknowledgeAll(ctx, p.neighbour, func(*hotline.Statement) {}), p.answerRequests(ctx))
+		err = errors.Join(err, p.releaseDrafts(ctx), p.acknowledgeAll(ctx), p.answerRequests(ctx))
 		if err != nil && ctx.Err() == nil && err.Error() != lastError {
 			lastError = err.Error()
 			warn(err)
@@ -105,6 +104,32 @@ func release(ctx context.Context, colleague *network.Officer, d *history.Draft) 
 	}
 	_, err = s.Signer().WithdrawDraft(ctx, d.Statement.ID.String())
 	return errors.Join(fmt.Errorf("%s cannot release the %s: %w", colleague.Name, d.Statement.Header.Kind, refusal), err)
+}
+
+// acknowledgeAll has XB acknowledge what waits for it, with a note in the language of the officer.
+func (p *Practice) acknowledgeAll(ctx context.Context) error {
+	var note *hotline.Note
+	if l := p.begunIn.Load(); l != nil {
+		note = &hotline.Note{Text: textsIn(*l)["acknowledgement"], Language: string(*l)}
+	}
+	waiting, err := p.neighbour.Reader().Waiting(ctx)
+	for _, w := range waiting {
+		err = errors.Join(err, p.acknowledge(ctx, w.Subject, note))
+	}
+	return err
+}
+
+func (p *Practice) acknowledge(ctx context.Context, id hotline.ID, note *hotline.Note) error {
+	v, st, err := p.neighbour.Connection().Find(ctx, id.String())
+	if err != nil {
+		return err
+	}
+	m, err := p.neighbour.Composer().Acknowledge(v, st, note)
+	if err != nil {
+		return err
+	}
+	_, err = p.neighbour.Signer().Deliver(ctx, m)
+	return err
 }
 
 // answerRequests has XB reply that it has done all that it was asked for.

@@ -35,14 +35,17 @@ var allTexts = sync.OnceValue(func() map[codebook.Language]map[string]string {
 
 func textsIn(l codebook.Language) map[string]string { return allTexts()[l] }
 
+// Ended returns the sentence that says that the practice is over.
+func Ended(l codebook.Language) string { return textsIn(l)["ended"] }
+
 // speaker gives a template the texts of the reader's language.
 type speaker struct{ *codebook.Book }
 
 // Say returns a text as HTML. args alternates the names and values of further placeholders.
-// {control} stays empty, for the script to fill in.
+// {control} and {row} stay empty, for the script to fill in.
 func (s speaker) Say(key string, args ...string) template.HTML {
-	args = append(args, "address", wrongSource, "passphrase", network.Passphrase)
-	pairs := []string{"{control}", `<b class="control"></b>`}
+	args = append(args, "address", wrongSource, "passphrase", network.Passphrase, "actual", s.Text("status.actual"))
+	pairs := []string{"{control}", `<b class="control"></b>`, "{row}", `<b class="row-name"></b>`}
 	for n := 0; n+1 < len(args); n += 2 {
 		pairs = append(pairs, "{"+args[n]+"}", "<bdi>"+template.HTMLEscapeString(args[n+1])+"</bdi>")
 	}

@@ -4,6 +4,7 @@ const band = /** @type {HTMLElement} */ (document.getElementById('practice'));
 const coach = /** @type {HTMLElement} */ (document.getElementById('coach'));
 const view = /** @type {HTMLElement} */ (document.getElementById('view'));
 const retryPause = 2000; // ms
+const savingTime = 60000; // ms for which the browser can read a download
 
 /** @typedef {HTMLElement & {value?: string, labels?: NodeListOf<HTMLElement>}} Control */
 
@@ -23,11 +24,12 @@ function all(root, selector) {
  */
 function controlOf({ dataset }) {
   const control = all(document, String(dataset.control)).find((e) => e.checkVisibility());
-  if (!control || !dataset.wants) return control;
+  if (!control || !(dataset.wants || dataset.rejects)) return control;
   const holder = dataset.in ? all(document, dataset.in)[0] : control;
   if (!holder) return undefined;
   const text = (holder.value ?? holder.textContent).trim();
-  return text && text.includes(dataset.wants.trim()) ? undefined : control;
+  if (dataset.rejects) return text.includes(dataset.rejects) ? control : undefined;
+  return text && text.includes(String(dataset.wants).trim()) ? undefined : control;
 }
 
 /**
@@ -36,6 +38,26 @@ function controlOf({ dataset }) {
  */
 function wordsOf(control) {
   return (control.labels?.[0] ?? control).innerText.replace(/\s+/g, ' ').trim();
+}
+
+/**
+ * Gives an element a text. An equal text is left alone, or a screen reader would repeat it.
+ * @param {Element | null} slot
+ * @param {string} text
+ */
+function fill(slot, text) {
+  if (slot && slot.textContent !== text) slot.textContent = text;
+}
+
+// locate notes whether the framed control is out of view: beyond an edge, or under a bar that sticks.
+function locate() {
+  const framed = view.querySelector('[data-next]');
+  const box = framed?.getClientRects()[0];
+  coach.dataset.place = '';
+  if (!framed || !box) return;
+  const middle = box.top + box.height / 2;
+  const isInView = framed.contains(document.elementFromPoint(box.left + box.width / 2, middle));
+  if (!isInView) coach.dataset.place = middle < (band.offsetHeight + innerHeight) / 2 ? 'above' : 'below';
 }
 
 // point shows the first hint that applies, and draws a frame around its control.
@@ -47,13 +69,68 @@ function point() {
     const control = framed ? undefined : controlOf(hint);
     hint.toggleAttribute('hidden', !control);
     if (!control) continue;
-    const [slot] = all(hint, '.control');
-    const words = wordsOf(control);
-    if (slot.textContent !== words) slot.textContent = words;
+    fill(hint.querySelector('.control'), wordsOf(control));
+    const heading = control.closest('.field')?.querySelector('legend, .label');
+    fill(hint.querySelector('.row-name'), heading?.textContent ?? '');
     framed = control.closest('a, label') ?? control;
   }
   for (const e of view.querySelectorAll('[data-next]')) e.toggleAttribute('data-next', e === framed);
   framed?.toggleAttribute('data-next', true);
+  locate();
+}
+
+// showControl brings the framed control into view, and gives it the focus.
+function showControl() {
+  const [framed] = all(view, '[data-next]');
+  framed?.scrollIntoView({ block: 'center' });
+  (framed?.querySelector('input') ?? framed)?.focus({ preventScroll: true });
+}
+
+/**
+ * Copies the log of a hint. If the browser refuses, it selects the log for the officer to copy.
+ * @param {HTMLElement} hint
+ */
+async function copyLog(hint) {
+  const [log] = all(hint, 'pre');
+  try {
+    await navigator.clipboard.writeText(log.textContent);
+    hint.dataset.copied = 'true';
+  } catch {
+    getSelection()?.selectAllChildren(log);
+    hint.dataset.copied = 'false';
+  }
+}
+
+/**
+ * Saves a download under a name that begins with "practice-", since its content says ACTUAL.
+ * @param {string} address
+ */
+async function saveAsPractice(address) {
+  const answer = await fetch(address).catch(() => null);
+  const disposition = answer?.headers.get('Content-Disposition');
+  if (!answer || !disposition) {
+    location.assign(address); // The desk says why there is no file.
+    return;
+  }
+  const [, encoded, plain] = /filename(?:\*=utf-8''(.*)|="?([^"]*))/.exec(disposition) ?? [];
+  const link = document.createElement('a');
+  link.download = 'practice-' + (plain ?? decodeURIComponent(encoded));
+  link.href = URL.createObjectURL(await answer.blob());
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), savingTime);
+}
+
+/**
+ * Says whether the practice has ended.
+ * @param {boolean} hasEnded
+ */
+function showEnd(hasEnded) {
+  const sentence = document.getElementById('ended')?.textContent;
+  if (!sentence) return;
+  document.body.classList.toggle('practice-ended', hasEnded);
+  if (!hasEnded) return;
+  document.title = sentence;
+  fill(document.getElementById('disconnected'), sentence); // console.js makes later titles from it.
 }
 
 // renew fetches the task, one request at a time. An answer that is older than a change is dropped.
@@ -65,7 +142,7 @@ async function renew() {
   clearTimeout(retry);
   const text = await fetch('/practice/panel?language=' + document.documentElement.lang)
     .then((answer) => (answer.ok ? answer.text() : ''))
-    .catch(() => ''); // console.js shows a lost console.
+    .catch(() => null);
   isRenewing = false;
   if (isOutdated) {
     renew();
@@ -76,6 +153,8 @@ async function renew() {
     coach.replaceChildren(...new DOMParser().parseFromString(text, 'text/html').body.childNodes);
     shown = text;
   }
+  // A window also stops while its computer sleeps. Only a desk that is gone has ended.
+  showEnd(text === null && document.body.classList.contains('stopped'));
   point();
   coach.ariaBusy = text ? null : 'true';
   if (!text || document.getElementById('coach-waits')) retry = setTimeout(renew, retryPause);
@@ -85,12 +164,22 @@ document.addEventListener('view', (event) => {
   if (/** @type {CustomEvent<{moved: boolean}>} */ (event).detail.moved) coach.ariaBusy = 'true';
   renew();
 });
+document.addEventListener('stopped', renew);
+document.addEventListener('scroll', locate, { capture: true, passive: true });
+addEventListener('resize', locate);
 view.addEventListener('input', point);
+view.addEventListener('click', (event) => {
+  const link = event.target instanceof Element && event.target.closest('a[download], a[href^="/export/"]');
+  if (!(link instanceof HTMLAnchorElement)) return;
+  event.preventDefault();
+  saveAsPractice(link.href);
+});
 new MutationObserver(point).observe(view, { subtree: true, childList: true, attributes: true });
 
 coach.addEventListener('click', ({ target }) => {
-  const isRequest = target instanceof Element && target.matches('.show-me, .control');
-  if (isRequest) view.querySelector('[data-next]')?.scrollIntoView({ block: 'center' });
+  if (!(target instanceof Element)) return;
+  if (target.matches('.show-me, .control')) showControl();
+  if (target.matches('.copy-log')) copyLog(/** @type {HTMLElement} */ (target.closest('.next-step')));
 });
 new ResizeObserver(() => document.documentElement.style.setProperty('--band', band.offsetHeight + 'px')).observe(band);
 coach.ariaLive = 'polite';
