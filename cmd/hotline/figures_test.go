@@ -193,8 +193,8 @@ const (
 	requestToXB = "inquire --to XB --request stop --question Stop --observation 203.0.113.9:1->198.51.100.7:2"
 )
 
-// Promise: the figures of a period equal the times that the officers took. What is still open counts,
-// an attack that comes back is timed from its first request, and an exercise never counts.
+// Promise: the figures of a period equal the times that the officers took. What is still open
+// counts, an attack that comes back is timed from its first request, and an exercise never counts.
 func TestFiguresEqualTheNotes(t *testing.T) {
 	onTimedWatch(t, func(w *timedWatch) {
 		const day = 24 * time.Hour
@@ -309,8 +309,8 @@ expect = [
 ]
 `
 
-// Promise: the report of an exercise credits what officers sent by hand, with who acted and after how
-// long, and names what was missed. hotline drill evaluate agrees with it.
+// Promise: the report of an exercise credits what officers sent by hand, with who acted and after
+// how long, and names what was missed. hotline drill evaluate agrees with it.
 func TestFiguresOfAnExercise(t *testing.T) {
 	onTimedWatch(t, func(w *timedWatch) {
 		file := filepath.Join(w.TempDir(), "trial.toml")

@@ -36,7 +36,8 @@ func TestTimeToTheEndCoversEveryWave(t *testing.T) {
 }
 
 // Promise: a review times each party's acknowledgements and first answers. An interim reply cannot
-// add a short time, and what is never done counts as the longest, also if its party gives no export.
+// add a short time, and what is never done counts as the longest, also if its party gives no
+// export.
 func TestReviewTimesEachParty(t *testing.T) {
 	t.Parallel()
 	w, a, b, c := newTrio(t, terms())

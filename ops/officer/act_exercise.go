@@ -48,8 +48,8 @@ func (s *Composer) EndOfExercise(ctx context.Context, e *exercise.Exercise) (lis
 	return list, nil
 }
 
-// subjectOfClosing returns the statement that the closing one refers to. A duty may have been opened
-// by a later statement, such as a progress report or an interim reply.
+// subjectOfClosing returns the statement that the closing one refers to. A duty may have been
+// opened by a later statement, such as a progress report or an interim reply.
 func subjectOfClosing(e *exercise.Exercise, d *desk.DutyView) hotline.ID {
 	for _, st := range e.Record.Statements {
 		isOurAlert := casefile.IsAlert(st.Kind) && st.From == e.Record.Party && slices.Contains(st.To, d.Peer)

@@ -50,8 +50,8 @@ func (p *trainee) goAstrayAndFinish() {
 	p.finish("acknowledge")
 	p.see("#task-done")
 
-	// The officer says out of turn that the attack of the FLASH has ended, at a desk that was locked
-	// by mistake. Nobody had asked to stop it, so that finishes no task.
+	// The officer says out of turn that the attack of the FLASH has ended, at a desk that was
+	// locked by mistake. Nobody had asked to stop it, so that finishes no task.
 	p.click(`form[action="/lock"] button`)
 	p.gone(`form[action="/lock"]`)
 	p.click("[name=traffic][value=ended]")

@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Promise: every language has each text with the same placeholders, and each hint names its control.
+// Promise: every language has each text with the same placeholders, and each hint names its
+// control.
 func TestTextsAgree(t *testing.T) {
 	placeholders := func(text string) []string {
 		return slices.Sorted(slices.Values(regexp.MustCompile(`\{\w+\}`).FindAllString(text, -1)))

@@ -84,9 +84,10 @@ func (s *stream) settle(row *Row, r *assign.Record, again bool) (_ Action, hasRo
 	return "", s.held.hold(row, s.records.TextOf(r.Line), action != "" && !again)
 }
 
-// askAboutKinds keeps the doubts about the largest kinds that would add a source: one that the other
-// lines do not count as often. The lines of a kind that adds none stay out without a question. They
-// could at most double a count, or make an attacker of a server that we called and that called us.
+// askAboutKinds keeps the doubts about the largest kinds that would add a source: one that the
+// other lines do not count as often. The lines of a kind that adds none stay out without a
+// question. They could at most double a count, or make an attacker of a server that we called and
+// that called us.
 func (l *Flood) askAboutKinds() {
 	if len(l.kinds) == 0 {
 		return

@@ -15,8 +15,8 @@ import (
 //
 // Nobody reads the log of a flood, so each of its kinds is in doubt (flood_kinds.go). A person has
 // chosen the lines of a pasted text and sees their rows, so there a kind is in doubt only if its
-// lines look like calls, if the text mixes kinds that bring different sources, or if it would accuse
-// another state without a word about a client.
+// lines look like calls, if the text mixes kinds that bring different sources, or if it would
+// accuse another state without a word about a client.
 
 // kindOf returns the kind of a row's line if the row could accuse somebody by it, or else zero.
 func (j *judge) kindOf(row *Row, r *assign.Record) assign.LineKind {

@@ -338,8 +338,8 @@ type CaseFilter struct {
 	// Running holds the cases that are open because of a vote or a notice. The index has no bodies,
 	// and cannot tell.
 	Running []hotline.CaseID
-	// MarkedSince, unless it is 0, selects only the cases in Also, and those that have changed since
-	// then and may be disputed or late.
+	// MarkedSince, unless it is 0, selects only the cases in Also, and those that have changed
+	// since then and may be disputed or late.
 	MarkedSince hotline.Time
 	Also        map[hotline.CaseID]bool
 }

@@ -34,7 +34,8 @@ type Options struct {
 	// names below localhost nor the entry file. See [Console.Login].
 	ByAddress bool
 	// Coach, if set, guides the officer of a desk for practice. It gets the requests below
-	// /practice/, where every page loads coach.js and coach.css. The script owns the element #coach.
+	// /practice/, where every page loads coach.js and coach.css. The script owns the element
+	// #coach.
 	Coach http.Handler
 }
 

@@ -7,8 +7,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: the desk leads to the response times, which count a message that nobody has acknowledged.
-// The page offers other periods, other languages and a table, and refuses a wrong period.
+// Promise: the desk leads to the response times, which count a message that nobody has
+// acknowledged. The page offers other periods, other languages and a table, and refuses a wrong
+// period.
 func TestResponseTimesAtTheDesk(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")

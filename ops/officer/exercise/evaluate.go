@@ -155,7 +155,7 @@ func (r *Record) judgeScriptExpectation(s *Script, found Matches, x Expectation,
 	if r.Party != of.Party && r.Party != x.From {
 		res := Result{Expectation: x, Outcome: Unseen, Why: "neither side is " + string(r.Party)}
 		if st := found[of.ID]; st != nil && x.Is == Tendered {
-			res.Statement, res.At, res.By = st.ID, st.At, st.By
+			res.Statement = st.ID
 		}
 		return res
 	}

@@ -44,7 +44,8 @@ func (x *ShownInject) Pasted() string {
 	return strings.ReplaceAll(strings.TrimSpace(x.Log), "{time}", x.Appeared.Std().UTC().Format(time.RFC3339))
 }
 
-// Injects returns the injects of our party that have appeared by a time, in the order of the script.
+// Injects returns the injects of our party that have appeared by a time, in the order of the
+// script.
 func (e *Exercise) Injects(now hotline.Time) (list []ShownInject) {
 	if e.Script == nil {
 		return nil

@@ -149,7 +149,8 @@ func TestOfficersMeetAFloodWithoutMarks(t *testing.T) {
 	}
 }
 
-// Promise: what is sent after the end earns nothing, and nobody has missed a step that was not yet due.
+// Promise: what is sent after the end earns nothing, and nobody has missed a step that was not yet
+// due.
 func TestOnlyPlayCounts(t *testing.T) {
 	s := exercise.BuiltIns[1].Between("XA", []hotline.Party{"XB"})
 	request := exercise.Statement{ID: hotline.ID{1}, Kind: hotline.KindInquiry, From: "XA", To: []hotline.Party{"XB"},

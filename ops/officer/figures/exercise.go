@@ -109,6 +109,9 @@ func newAfterAction(e *exercise.Exercise, terms *hotline.Terms) *AfterAction {
 		x := Expectation{Step: r.Of, Party: r.From, Is: r.Is, Outcome: r.Outcome, By: r.By, Took: r.Took(),
 			isDone: r.At != 0, kind: a.kindOf(&r), precedence: r.Precedence}
 		x.confirmsEnd = e.Script != nil && e.Script.Step(r.Of).Do == exercise.Confirm
+		if r.Outcome == exercise.Unseen && !r.Statement.IsZero() {
+			x.isDone, x.By = true, a.statement(r.Statement).By
+		}
 		if r.Since != 0 && r.Due != 0 {
 			x.Allowed = r.Due - r.Since
 		}
@@ -139,8 +142,13 @@ func (a *AfterAction) kindOf(r *exercise.Result) hotline.Kind {
 	if script := a.of.Script; script != nil {
 		return script.Step(r.Of).Do.Kind()
 	}
+	return a.statement(r.Statement).Kind
+}
+
+// statement returns one that a result names.
+func (a *AfterAction) statement(id hotline.ID) *exercise.Statement {
 	list := a.of.Record.Statements
-	return list[slices.IndexFunc(list, func(st exercise.Statement) bool { return st.ID == r.Statement })].Kind
+	return &list[slices.IndexFunc(list, func(st exercise.Statement) bool { return st.ID == id })]
 }
 
 // count returns how many expectations have an outcome.

@@ -1,8 +1,8 @@
 // Package figures works out how long our watch and the other states took to respond, in a period or
 // in an exercise. [Read] computes the [Figures] once, and every output shows those.
 //
-// It reads the list of our own statements and not an export, because officers may not export, and an
-// audit cannot see an end that was confirmed in a sealed message.
+// It reads the list of our own statements and not an export, because officers may not export, and
+// an audit cannot see an end that was confirmed in a sealed message.
 //
 //	period.go    which days are meant
 //	read.go      fetches the statements

@@ -34,7 +34,8 @@ func (w pageWriter) addExercise(p *Page) {
 	late, missed := a.count(exercise.Late), a.count(exercise.Missing)
 	result := w.say("expected-result", "met", strconv.Itoa(a.count(exercise.Met)), "late", strconv.Itoa(late),
 		"missed", strconv.Itoa(missed), "open", strconv.Itoa(a.count(exercise.Open)))
-	// The convention's deadlines are in the tables. Here they would seem to contradict the script's.
+	// The convention's deadlines are in the tables. Here they would seem to contradict the
+	// script's.
 	p.Summary = []Sentence{{result, late+missed > 0}}
 	if notDue, elsewhere := a.count(exercise.NotDue), a.count(exercise.Unseen); notDue+elsewhere > 0 {
 		rest := w.say("not-judged", "early", strconv.Itoa(notDue), "elsewhere", strconv.Itoa(elsewhere))

@@ -19,8 +19,8 @@ import (
 
 var pages = flag.String("pages", "", "a directory for the pages of a crowded month, to print")
 
-// crowdedMonth returns the fullest page that a month can have: six weeks, all urgencies, 26 states, 12
-// officers, long times, and every sentence of the summary.
+// crowdedMonth returns the fullest page that a month can have: six weeks, all urgencies, 26 states,
+// 12 officers, long times, and every sentence of the summary.
 func crowdedMonth(t *testing.T) *Figures {
 	now := hotline.TimeOf(time.Date(2026, 9, 3, 9, 0, 0, 0, time.UTC))
 	month, err := ParsePeriod("2026-08", "", "", now)
@@ -47,7 +47,8 @@ func crowdedMonth(t *testing.T) *Figures {
 }
 
 // Promise: however many states and officers a month has, its tables take the same lines in print,
-// and the line that stands for the others leaves out none of their waits. Each language has all texts.
+// and the line that stands for the others leaves out none of their waits. Each language has all
+// texts.
 func TestCrowdedMonthKeepsToItsSheet(t *testing.T) {
 	f := crowdedMonth(t)
 	printed, acknowledgements := 0, 0

@@ -70,8 +70,8 @@ func findWaits(p *home.Profile, now hotline.Time, entries []*history.Entry, draf
 	return f.waits
 }
 
-// add records a wait from start to end, which is 0 if it is open. Both are by the same clock. term is
-// 0 if there is no deadline.
+// add records a wait from start to end, which is 0 if it is open. Both are by the same clock. term
+// is 0 if there is no deadline.
 func (f *waitFinder) add(w wait, start, end, term hotline.Time) {
 	w.isOpen = end == 0
 	hasLeft := w.peer != "" && !f.Convention().May(w.peer, hotline.ActSpeak)

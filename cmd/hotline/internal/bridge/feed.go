@@ -36,8 +36,8 @@ type feed struct {
 	// staged holds the records that have been read since the last flush, by path.
 	staged map[string]stagedRecord
 	stamp  stamp
-	// manifest holds the feed's manifest entries, and hashes its lines of hashes.csv, by event UUID.
-	// They are nil until they are needed. unlisted counts the changes that their files lack.
+	// manifest holds the feed's manifest entries, and hashes its lines of hashes.csv, by event
+	// UUID. They are nil until they are needed. unlisted counts the changes that their files lack.
 	manifest map[string]json.RawMessage
 	hashes   map[string][]byte
 	unlisted int
@@ -49,8 +49,8 @@ type feed struct {
 type stagedRecord struct {
 	caseRecord
 	changed bool
-	// endChecked is set once EndConfirmedIn follows the log. One check serves a whole batch, because
-	// the log already has all its statements.
+	// endChecked is set once EndConfirmedIn follows the log. One check serves a whole batch,
+	// because the log already has all its statements.
 	endChecked bool
 }
 
@@ -243,7 +243,8 @@ func (f *feed) flush(more bool) (safe bool, err error) {
 		if more && f.unlisted < len(f.manifest)/4 {
 			return false, nil
 		}
-		// Write the manifest last, so that it never announces an event version whose file is missing.
+		// Write the manifest last, so that it never announces an event version whose file is
+		// missing.
 		if err := f.writeManifest(); err != nil {
 			return false, err
 		}

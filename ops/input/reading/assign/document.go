@@ -85,8 +85,8 @@ type Record struct {
 	Unassigned bool
 	// Further has the fields that a person has added to its source or its target.
 	Further Assignment
-	// Kind is set if the record does not prove that its source has connected. SeenKind is the name of
-	// the kind that a person saw when they gave the roles.
+	// Kind is set if the record does not prove that its source has connected. SeenKind is the name
+	// of the kind that a person saw when they gave the roles.
 	Kind     LineKind
 	SeenKind string
 	// Leading is a number before the line that may be its count.

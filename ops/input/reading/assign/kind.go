@@ -11,21 +11,21 @@ import (
 	"example.org/hotline/ops/input/reading/values"
 )
 
-// This file sorts the lines of unknown logs into kinds. A program logs the clients that connected to
-// it and the servers that it called, and only its words tell them apart. We do not know those words,
-// so a person says for each kind of line whether its address is an attacker's.
+// This file sorts the lines of unknown logs into kinds. A program logs the clients that connected
+// to it and the servers that it called, and only its words tell them apart. We do not know those
+// words, so a person says for each kind of line whether its address is an attacker's.
 
 // LineKind describes a record that does not prove that its source has connected. It is zero for
 // any other.
 type LineKind struct {
-	// Name is the program, the first words of its message, and those next to the address, with commas
-	// between them. It leaves out what varies, such as numbers, hosts and users.
+	// Name is the program, the first words of its message, and those next to the address, with
+	// commas between them. It leaves out what varies, such as numbers, hosts and users.
 	Name string
 	// IsTyped is set if nothing shows that a program has written the line.
 	IsTyped bool
-	// SeemsCalled is set if the word before the address is one like "to", or if a web request precedes
-	// it. SeemsClient is set if that word is one like "from", or the line speaks of an attack. Both only
-	// decide whether a pasted line needs a question.
+	// SeemsCalled is set if the word before the address is one like "to", or if a web request
+	// precedes it. SeemsClient is set if that word is one like "from", or the line speaks of an
+	// attack. Both only decide whether a pasted line needs a question.
 	SeemsCalled, SeemsClient bool
 }
 
@@ -50,7 +50,8 @@ func kindOfLine(r *Record, line string) LineKind {
 	return kind
 }
 
-// kindOfFields returns the kind of a record in an unknown format. The fields have their final roles.
+// kindOfFields returns the kind of a record in an unknown format. The fields have their final
+// roles.
 func kindOfFields(r *Record, v *split.Record) LineKind {
 	i := slices.IndexFunc(v.Fields, func(m split.Field) bool {
 		return m.Whole && m.Found[0].Addr == slices.Concat(r.Sources, r.Plain, []values.End{{}})[0].Addr
@@ -126,8 +127,8 @@ func newKind(program string, words []string) LineKind {
 	return LineKind{Name: strings.Join(words, ",")}
 }
 
-// wordsOfKind returns the program that has written a text, and the words of its message that are the
-// same in each such line. at is how many of them come before an address.
+// wordsOfKind returns the program that has written a text, and the words of its message that are
+// the same in each such line. at is how many of them come before an address.
 func wordsOfKind(text string, address values.End) (program string, words []string, at int) {
 	const mostBeforeProgram, longestProgram = 3, 32
 	found, rest := values.FindAddresses(text)

@@ -148,7 +148,8 @@ func (f *filling) dependsOnValues(inText field.Packet) bool {
 	port := v.First(field.Port)
 	portStandsApart := port > 0 && v.First(field.Address) >= 0 && v.Fields[port-1].Kind != field.Address
 	lacksDay := r.First.HasClock && r.Start().Month == 0
-	// Zeek has the type in place of the port. A layout fixes the name of a protocol, not its number.
+	// Zeek has the type in place of the port. A layout fixes the name of a protocol, not its
+	// number.
 	protocol := v.First(field.Protocol)
 	mayBeICMP := protocol < 0 || !values.HasWord("tcp udp", v.Fields[protocol].Value)
 	hasICMPType := f.facts.Packet.ICMPType != "" && mayBeICMP || inText.ICMPType != ""

@@ -24,7 +24,8 @@ type Skeleton struct {
 
 	member    string // in JSON: the latest name
 	endOfText int    // where the latest quoted text closes
-	// isClients has the names in JSON that were met, and whether a client may have written the value.
+	// isClients has the names in JSON that were met, and whether a client may have written the
+	// value.
 	isClients map[string]bool
 }
 

@@ -37,7 +37,8 @@ func Count(text string) (uint32, bool) {
 // countInLine has these groups: the name before a short count, the count, and the word after it.
 var countInLine = lazy.Regexp(`(?i)(\bcount\W{1,2})?\b(\d[\d.]*(?:e\+?\d\d?|k))\b( \pL+|)`)
 
-// WithWholeCounts writes out the short counts in a line whose name or unit says that they are counts.
+// WithWholeCounts writes out the short counts in a line whose name or unit says that they are
+// counts.
 func WithWholeCounts(line string) string {
 	if !ContainsFold(line, "count") && !ContainsFold(line, strings.Fields(CountUnits)...) {
 		return line

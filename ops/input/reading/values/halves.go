@@ -10,8 +10,8 @@ import (
 
 var clockOnDial = lazy.Regexp(`(?i)^(\d\d?):(\d\d)(?::\d\d)? ?(?:([ap])\.? ?m\.?)?$`)
 
-// WithBothHalves returns the two times of a period. If only one names its half of the day, the other
-// gets the half that makes the period last at most twelve hours.
+// WithBothHalves returns the two times of a period. If only one names its half of the day, the
+// other gets the half that makes the period last at most twelve hours.
 func WithBothHalves(from, until string) (string, string) {
 	a, b := clockOnDial().FindStringSubmatch(from), clockOnDial().FindStringSubmatch(until)
 	isOnDial := func(m []string) bool { return m != nil && 1 <= Number(m[1]) && Number(m[1]) <= 12 }
@@ -33,7 +33,8 @@ func WithBothHalves(from, until string) (string, string) {
 
 const timeOnDial = `(\d\d?:\d\d(?::\d\d)?(?: ?[ap]\.? ?m\b\.?)?)`
 
-// periodOnDial has these groups: what precedes a period, its start, the joint, its end, what follows.
+// periodOnDial has these groups: what precedes a period, its start, the joint, its end, what
+// follows.
 var periodOnDial = lazy.Regexp(`(?i)(^|[^\d:+])` + timeOnDial + `( ?(?:[-–—~]|to|until|till|and) ?)` + timeOnDial + `([^\d:]|$)`)
 
 // completePeriod rewrites a match of periodOnDial.

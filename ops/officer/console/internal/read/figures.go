@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/officer/figures"
 )
 
-// figuresView shows the response times as a page to print, or sends them as CSV. Without the name of
-// a convention it shows the first.
+// figuresView shows the response times as a page to print, or sends them as CSV. Without the name
+// of a convention it shows the first.
 func figuresView(r *web.Request) (*web.Response, error) {
 	name := r.FormValue("instrument")
 	if all := r.Sessions(); name == "" && len(all) > 0 {
