@@ -279,7 +279,15 @@ func checkDoubts(doubts []*reading.Doubt) error {
 	}
 	d := doubts[0]
 	err := fault.SayWrong(FieldLines, "flood-open", "line", d.Line, "text", prose.OneLine(d.Text), "cause", doubtTexts[d.Kind])
-	return fault.WithHint(err, hintOfWays(d))
+
+	// A log may have many unknown kinds, and a script's author should not need a run for each.
+	hint := hintOfWays(d)
+	for _, other := range doubts[1:] {
+		if other.Kind == reading.DoubtUnlisted {
+			hint += "; for line " + strconv.Itoa(other.Line) + ", " + hintOfWays(other)
+		}
+	}
+	return fault.WithHint(err, hint)
 }
 
 // Targets is the officer's choice of what is attacked, as it was typed.
