@@ -317,19 +317,29 @@ func TestFiguresOfAnExercise(t *testing.T) {
 		if err := os.WriteFile(file, []byte(injectedScript), 0o600); err != nil {
 			w.Fatal(err)
 		}
+		older := w.release("XB", requestToXA+" --status EXERCISE", 0)
 		notice := w.sign("XA-O1", "drill announce "+file)
 		begun := w.sign("XB-L1", "ack "+notice.id)
+		w.sign("XA-L1", "ack "+older.id) // It tidies up another exercise.
 
 		w.pass(4 * time.Minute)
 		request := w.release("XA", requestToXB+" --status EXERCISE", time.Minute)
 		w.acknowledge("XB-L1", request, 2*time.Minute)
-		w.release("XB", "reply "+request.id+" --outcome stop=done", 40*time.Second)
-		answer := signed{at: w.net.Now()}
+		answer := w.release("XB", "reply "+request.id+" --outcome stop=done", 40*time.Second)
+		answer.at = w.net.Now()
 		w.note("their_answer", request)
 		w.sign("XB-O1", "send text --to XA --text Real")
-		w.pass(3 * time.Hour)
+		w.pass(90 * time.Minute)
 		w.note("our_acknowledgement", answer)
 		w.note("their_end", request)
+
+		// An acknowledgement after the end neither ends its wait nor hides it.
+		_, err := w.try("XA-O1", "send", "text", "--to", "XB", "--status", "EXERCISE", "--text", "Over.\n[exercise "+notice.id[:12]+"/end]")
+		if err != nil {
+			w.Fatal(err)
+		}
+		w.pass(time.Minute)
+		w.sign("XA-L1", "ack "+answer.id)
 
 		f := w.figures("XA-L1", "--exercise "+notice.id[:8]+" --script "+file)
 		w.compareWithNotes(f.Times)

@@ -224,6 +224,10 @@ func (e *Exercise) followConsent(c *history.Case) (at hotline.Time) {
 	return at
 }
 
+// followingKinds never come first in a case. If one does after an announcement, its case is older.
+var followingKinds = []hotline.Kind{hotline.KindAcknowledgement, hotline.KindAssessment, hotline.KindEscalation,
+	hotline.KindReply, hotline.KindAssistanceResponse, hotline.KindProgress, hotline.KindFinal}
+
 // takeStatements notes the signals, and returns the other statements of the exercise. The first
 // statement of a case decides for all of it: it must come while the exercise is open, and bear no
 // other script's mark.
@@ -249,7 +253,8 @@ func (e *Exercise) takeStatements(p *home.Profile, selected []*history.Entry) (l
 		}
 		if !isDecided {
 			script, _, isMarked := ReadMark(text)
-			belongs = e.Stopped == nil && x.Time >= e.From-clockSlack && (!isMarked || script == short(e.Digest))
+			isWhileOpen := e.Stopped == nil && x.Time >= e.From-clockSlack
+			belongs = isWhileOpen && !slices.Contains(followingKinds, x.Kind) && (!isMarked || script == short(e.Digest))
 		}
 		if x.Case != nil {
 			cases[*x.Case] = belongs

@@ -139,9 +139,11 @@ func (f *waitFinder) addAcknowledgements(e *history.Entry) {
 		if p.party == f.Party() {
 			m = OurAcknowledgement
 		}
-		if !p.isDone {
+		// One that has come after the end of an exercise is not among the entries.
+		ack := f.acknowledgements[addressed{e.ID, p.party}]
+		if !p.isDone || ack == nil && e.Status == hotline.Exercise {
 			f.addResponse(m, hotline.DutyAcknowledge, e, p.party, nil)
-		} else if ack := f.acknowledgements[addressed{e.ID, p.party}]; ack != nil {
+		} else if ack != nil {
 			f.addResponse(m, hotline.DutyAcknowledge, e, p.party, ack)
 		}
 	}
