@@ -16,7 +16,7 @@ func TestResponseTimesAtTheDesk(t *testing.T) {
 	b.Group.Take(b.XB.Text(hotlinetest.Epoch, "XA", "Words"))
 	b.Pass(2 * time.Hour)
 
-	b.Browser.Get("/shift").Has(`href="/figures?instrument=hotline"`)
+	b.Until("/shift", `href="/figures?instrument=hotline"`)
 	b.Browser.Get("/figures").Has("we had to acknowledge: 1", "≥ 2 h", "month=2025-12", "format=csv", "in=ar")
 	b.Browser.Get("/figures?in=ar").Has(`dir="rtl"`)
 	b.Browser.Get("/figures?month=2025-12").Has("Nothing needed a response")
