@@ -343,8 +343,8 @@ func (x *exercisers) checkFigures(begun, warned, acknowledged, asked, replied sp
 	}{
 		{"warning tendered met XA-O1", begun, warned},
 		{"warning acknowledged met XB-L1", warned, acknowledged},
-		{want: "question tendered unseen "},
-		{want: "question acknowledged open "},
+		{want: "question tendered unseen XB-O1"},
+		{want: "question acknowledged not-due "},
 		{"question replied met XA-O1", asked, replied},
 	}
 	if len(figures.Exercise.Expectations) != len(notes) {
