@@ -60,7 +60,7 @@ func (w translator) writeResponses(out io.Writer, t *responsesTable) {
 	writeLines(out, []string{t.Note})
 }
 
-// responsesTitle stands in the column "article" of the CSV lines with response times, and
+// responsesTitle is in the column "article" of the CSV lines with response times, and
 // responseColumns names their own columns.
 const (
 	responsesTitle  = "Response times"
