@@ -49,7 +49,8 @@ function fill(slot, text) {
   if (slot && slot.textContent !== text) slot.textContent = text;
 }
 
-// locate notes whether the framed control is out of view: beyond an edge, or under a bar that sticks.
+// locate notes whether the framed control is out of view: beyond an edge, or under a bar that
+// sticks.
 function locate() {
   const framed = view.querySelector('[data-next]');
   const box = framed?.getClientRects()[0];
