@@ -16,6 +16,16 @@ import (
 // Without it, each request of a command would wait for the dead nodes again.
 const searchPause = 3 * time.Second
 
+// vainSearch is a search that has found no current node.
+type vainSearch struct {
+	ended  time.Time
+	newest hotline.Time // the latest Stale.AsOf that it has seen
+}
+
+// sawNewerThan reports whether the search has seen a better node than one with the mark s. A client
+// can be left at a worse one by a refusal, which has no mark, or by a retry at the next node.
+func (v vainSearch) sawNewerThan(s *Stale) bool { return s != nil && s.AsOf < v.newest }
+
 // errMoved means that the client has moved to a better node, and the request must be sent again.
 var errMoved = errors.New("the node is not current")
 
@@ -86,7 +96,9 @@ func (c *quicTransport) moveToBetterNode(ctx context.Context, from *quic.Conn, s
 	vain := c.searchedInVain
 	c.mu.Unlock()
 	// While the group is known to have no leader, one request looks for it and the others go on.
-	if since := time.Since(vain); since < searchPause || since < hotline.DeskExchange && len(c.searching) > 0 {
+	since := time.Since(vain.ended)
+	isPaused := since < searchPause || since < hotline.DeskExchange && len(c.searching) > 0
+	if isPaused && !vain.sawNewerThan(s) {
 		return false
 	}
 	select {
@@ -96,7 +108,8 @@ func (c *quicTransport) moveToBetterNode(ctx context.Context, from *quic.Conn, s
 		return false
 	}
 	c.mu.Lock()
-	replaced, searched, so := c.conn != from, c.searchedInVain != vain, c.socket
+	replaced, so := c.conn != from, c.socket
+	searched := c.searchedInVain != vain && !c.searchedInVain.sawNewerThan(s)
 	others := slices.DeleteFunc(slices.Clone(c.nodes), func(n Node) bool { return n == c.at })
 	c.mu.Unlock()
 	if replaced || searched {
@@ -105,7 +118,7 @@ func (c *quicTransport) moveToBetterNode(ctx context.Context, from *quic.Conn, s
 	best := c.findBestNode(ctx, so, others)
 	c.mu.Lock()
 	if ctx.Err() == nil && (best == nil || best.stale != nil) {
-		c.searchedInVain = time.Now()
+		c.searchedInVain = vainSearch{ended: time.Now(), newest: newestState(s, best)}
 	}
 	var unused *quic.Conn
 	if best != nil {
@@ -119,6 +132,17 @@ func (c *quicTransport) moveToBetterNode(ctx context.Context, from *quic.Conn, s
 		_ = unused.CloseWithError(CloseEnd, "")
 	}
 	return replaced
+}
+
+// newestState returns the later AsOf of a mark and a stale candidate. Either may be nil.
+func newestState(s *Stale, best *candidate) (asOf hotline.Time) {
+	if s != nil {
+		asOf = s.AsOf
+	}
+	if best != nil {
+		asOf = max(asOf, best.stale.AsOf)
+	}
+	return asOf
 }
 
 // isNewer reports whether a node with the mark a is to be preferred to one with the mark b.

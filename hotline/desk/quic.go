@@ -43,7 +43,7 @@ type quicTransport struct {
 	unreachable error
 
 	searching      chan struct{} // holds a value during a search for a better node
-	searchedInVain time.Time     // when a search last found no current node; guarded by mu
+	searchedInVain vainSearch    // the latest; guarded by mu
 }
 
 func newQUICTransport(d Dialer, key keys.Signer, nodes []Node) (*quicTransport, error) {

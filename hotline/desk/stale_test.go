@@ -97,6 +97,30 @@ func TestReadsLeaveAStaleNode(t *testing.T) {
 	}
 }
 
+// Promise: the pause after a search in vain never keeps a desk at a node whose state is older than
+// one that the search has seen. A refusal starts a search too, and has no age to compare.
+func TestRefusalKeepsNoDeskAtTheOldestNode(t *testing.T) {
+	t.Parallel()
+	p := hotlinetest.NewParty("XA", "desk")
+	oldest := new(fakeHost)
+	oldest.handle = func(_ context.Context, _ Officer, req *Request, send func(*Reply) error) error {
+		if req.Status == nil {
+			return hotline.Refuse(hotline.CodeBusy, "this node is still reading its log")
+		}
+		return send(&Reply{Text: "XA-1", Stale: NewStale("XA-1", 0, 1000)})
+	}
+	newer, _ := startLagging(t, p, "XA-2", 300)
+	client, ctx := dialFirst(t, p, startNode(t, p, "XA-1", oldest), newer), TrackStale(t.Context())
+
+	if _, err := client.Do(ctx, &Request{Build: &BuildRequest{}}); hotline.CodeOf(err) != hotline.CodeBusy {
+		t.Fatalf("the refusal is %v", err)
+	}
+	_, err := client.Do(ctx, &Request{Status: &StatusRequest{}})
+	if got := StaleAnswer(ctx); err != nil || got == nil || got.Node != "XA-2" {
+		t.Errorf("the answer has the mark %v: %v", got, err)
+	}
+}
+
 // Promise: a program that does not track stale answers gets no stale backup or export, and nobody
 // gets a stale watch.
 func TestStaleCopiesAndWatchesAreRefused(t *testing.T) {
