@@ -48,9 +48,7 @@ func (pr *prover) checkCanSign() error {
 // for it.
 type proof struct {
 	*store.Leaf
-	generation uint64
 	convention hotline.ID
-	self       hotline.Party
 }
 
 func (pr *prover) inclusionProof(i uint64) (*proof, error) {
@@ -62,9 +60,7 @@ func (pr *prover) inclusionProof(i uint64) (*proof, error) {
 		return nil, err
 	}
 	p := &proof{Leaf: leaf}
-	pr.store.View(func(s *ledger.State) {
-		p.generation, p.convention, p.self = s.Generation(), s.ConventionID(), s.Self()
-	})
+	pr.store.View(func(s *ledger.State) { p.convention = s.ConventionID() })
 	return p, nil
 }
 
@@ -87,8 +83,7 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i,
-		Time: p.Entry.Time, Voters: sent.Voters}
+	c := pr.store.TenderClaims(i, p.Entry, sent, st.ID)
 	tender, err := hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.keys.TenderKey(sent.Directory))
 	if err != nil {
 		return nil, err
@@ -116,18 +111,10 @@ func (pr *prover) signReceipt(i uint64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	sender, err := p.Carried.ParseSender()
+	c, err := pr.store.ReceiptClaims(i, p.Entry, rec, st, p.Carried)
 	if err != nil {
 		return nil, err
 	}
-	tender, err := p.Carried.ParseTender()
-	if err != nil {
-		return nil, err
-	}
-	c := hotline.Claims{Party: p.self, Generation: p.generation, Statement: st.ID, Index: i,
-		Time: p.Entry.Time, Voters: rec.Voters,
-		Of: &hotline.Of{Party: st.Header.From, Generation: tender.Generation, Index: tender.Index,
-			Sequence: sender.Sent.SequenceFor(p.self), Salt: p.Entry.Salt, Marks: rec.Marks}}
 	return hotline.SignReceipt(c, p.convention, p.Root, p.Path, pr.keys.LogKey())
 }
 

@@ -242,7 +242,6 @@ func (n *Node) initDesks() {
 	n.local.desks = desks.Dispatcher{Node: n.cfg.Node, Store: n.store, Now: n.now, Log: n.log,
 		CatchUp: n.catchUpWithLeader, Behind: n.heads.Behind,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, Keys: n.keys,
-			Tender: n.peers.prover.signTender, Receipt: n.peers.prover.signReceipt,
 			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) }},
 		Submitter: &desks.Submitter{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
 			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log,

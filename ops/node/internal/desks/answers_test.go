@@ -42,8 +42,7 @@ func newAnswering(t *testing.T, w *nodetest.World, n *nodetest.Node) *answering 
 		ListsLost: func(*ledger.State) []attention.ListsLost { return nil }, LacksClockQuorum: func() bool { return false }})
 	d := &Dispatcher{Store: n.Store, Now: nodetest.Now, Log: nodetest.Log, CatchUp: current,
 		Behind: func() error { return nil },
-		Reader: &Reader{Store: n.Store, Now: nodetest.Now, Keys: ring, RecordsRelays: func() bool { return false },
-			Receipt: func(uint64) ([]byte, error) { return nil, nil }},
+		Reader: &Reader{Store: n.Store, Now: nodetest.Now, Keys: ring, RecordsRelays: func() bool { return false }},
 		Status: &Status{Store: n.Store, Now: nodetest.Now, Board: b, Cosigned: func() *desk.CosignedView { return nil },
 			Lines: func() []link.PeerStatus { return nil },
 			Ready: func() ready.Report { return ready.Report{Desks: make([]ready.DeskVisit, 1)} }},

@@ -12,13 +12,9 @@ import (
 
 // Reader handles requests that read the log and the ledger's state.
 type Reader struct {
-	Store *store.Store
-	Now   func() hotline.Time
-	Keys  *keyring.Keyring
-	// Tender signs the tender for a statement that we sent, and Receipt signs the receipt for one
-	// that we received.
-	Tender        func(index uint64) (*hotline.Delivery, error)
-	Receipt       func(index uint64) ([]byte, error)
+	Store         *store.Store
+	Now           func() hotline.Time
+	Keys          *keyring.Keyring
 	RecordsRelays func() bool // whether the convention lets relays record what they forward
 }
 
@@ -164,7 +160,7 @@ func (rd *Reader) statementView(who *desk.Officer, log *store.Cursor, cases case
 	}
 	later := log.EntriesWithContentAfter(i)
 	v := &desk.ShowView{Item: rd.buildInboxItem(later, i, st, e, content), Raw: st.Raw, Scope: e.Scope}
-	rd.addDeliveryEvidence(later, i, content, v)
+	rd.addDeliveryEvidence(later, i, st, e, content, v)
 	if who.Ceiling() == 0 {
 		// A reader with a ceiling gets neither view: they reveal other statements, whatever their
 		// TLP label.
@@ -235,18 +231,20 @@ func overdueDutyViews(s *ledger.State, st *hotline.Statement) (views []desk.Late
 
 // addDeliveryEvidence adds to v the evidence that the statement at entryIndex was delivered:
 // tender, receipts, exported envelopes and relays.
-func (rd *Reader) addDeliveryEvidence(later entriesAfterStatement, entryIndex uint64, entryContent any,
-	v *desk.ShowView) {
+func (rd *Reader) addDeliveryEvidence(later entriesAfterStatement, entryIndex uint64, st *hotline.Statement,
+	e *hotline.Entry, entryContent any, v *desk.ShowView) {
 	switch c := entryContent.(type) {
 	case *hotline.Received:
 		v.Marks = c.Marks
-		if t, err := hotline.ParseReceipt(c.Tender); err == nil {
+		carried := &ledger.Command{Sender: c.Sender, Tender: c.Tender}
+		if t, err := carried.ParseTender(); err == nil {
 			v.Tender = &t.Claims
 		}
-		if raw, err := rd.Receipt(entryIndex); err == nil {
-			if rc, err := hotline.ParseReceipt(raw); err == nil {
-				v.Receipts = append(v.Receipts, rc.Claims)
-			}
+		if c.Code != "" {
+			return // a rejected statement has no receipt
+		}
+		if claims, err := rd.Store.ReceiptClaims(entryIndex, e, c, st, carried); err == nil {
+			v.Receipts = append(v.Receipts, claims)
 		}
 	case *hotline.Brought:
 		v.Marks, v.Brought = c.Marks, c.By
@@ -255,11 +253,7 @@ func (rd *Reader) addDeliveryEvidence(later entriesAfterStatement, entryIndex ui
 		if len(c.Sequences) == 0 {
 			return
 		}
-		if d, err := rd.Tender(entryIndex); err == nil {
-			if t, err := hotline.ParseReceipt(d.Tender); err == nil {
-				v.Tender = &t.Claims
-			}
-		}
+		v.Tender = new(rd.Store.TenderClaims(entryIndex, e, c, st.ID))
 		var last hotline.Time
 		v.Receipts, last = rd.findReceipts(later, entryIndex, v.Item.ID, c)
 		v.Handed = rd.findEnvelopeExports(later, entryIndex, c)
