@@ -57,6 +57,8 @@ var programs = []program{
 			`x.example - - [20/Mar/2026:10:00:00 +0000] "GET / HTTP/1.0" 200 2 "-" "WordPress; pingback from {other}"`,
 			`unix: - - [20/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 2 "-" "curl" "{other}"`,
 			`{time} [error] 1#0: *8 failed, client: unix:, request: "GET / HTTP/1.1", upstream: "http://{other}:3000/"`}},
+	{attacks: []string{"{time} gw radiusd[6]: Login incorrect: [{word}] (from client {other} port 0 cli {client})"},
+		calls: []string{"{time} gw radiusd[6]: Login incorrect: [{word}] (from client {other} port 0)"}},
 	{attacks: []string{`{"time":"{time}","msg":"login failed for {word}","ip":"{client}","user":"{other}"}`},
 		calls: []string{`{"time":"{time}","msg":"webhook sent","ip":"{other}"}`}},
 	{attacks: []string{`{"time":"{time}","properties":{"clientIP":"{other}","socketIP":"{client}","action":"Block"}}`,

@@ -34,6 +34,8 @@ var claimContexts = []claimContext{
 	{lazy.Regexp(`(?:<[^<>\s]*@|\bsips?:(?:[^<>\s@]*@)?)$`), nil},
 	// Exim writes the greeting in parentheses, and then the address that connected.
 	{lazy.Regexp(`\(\[?(?:IPv6:)?$`), lazy.Regexp(`^\]?\) \[[\da-fA-F]*[.:]`)},
+	// To RADIUS, the client is the access point or gateway that passes a login on.
+	{lazy.Regexp(`\(from client $`), lazy.Regexp(`^ port \d`)},
 	{lazy.Regexp(`(?i)\bquery(?:\[\w+\] |: |(?: \(cache\))? ')$`), nil},
 	{lazy.Regexp(`\($`), lazy.Regexp(`^\.?\): (?:query|view)\b`)},
 }
