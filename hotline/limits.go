@@ -166,17 +166,17 @@ const (
 const (
 	// most bytes of files per second that a node exchanges with other parties, in each direction
 	FileRate   = 2 << 20
-	FilesOfOne = 4 << 30 // bytes of sealed files in the statements of one party
+	FilesOfOne = 4 << 30 // bytes of sealed files in the recent statements of one party
 	FileSpare  = 2 << 30 // disk space that must stay free after a file is stored
 	FilePieces = 8       // concurrent requests for pieces of one file
-	// time from logging a statement until its attached file is removed
+	// time from logging a statement in which its file is recent: always kept, and given to peers
 	FileMemory = 90 * 24 * time.Hour
 	// how long file transfers pause for a FLASH or IMMEDIATE statement without a receipt
 	FileYield  = time.Minute
 	FileOrphan = 24 * time.Hour // time until a file that no statement or draft refers to is removed
 	// most bytes of a sealed file in one message to a desk or within the group
 	DeskPiece   = 128 << 10
-	MaxFileTags = 4096 // most files that a node lists; those of the newest statements win
+	MaxFileTags = 4096 // most recent files of one party that a node takes
 )
 
 // Limits of the record service (SPEC §7.9).

@@ -338,8 +338,12 @@ func printSealedFileCounts(out io.Writer, cfg *config.Config) error {
 		return fmt.Errorf("sealed files: %w", err)
 	}
 	if c.Bytes > 0 {
-		fmt.Fprintf(out, "sealed files: %d whole, %d growing, %d MiB; those of each party may fill %d MiB\n",
+		fmt.Fprintf(out, "sealed files: %d whole, %d growing, %d MiB; the recent ones of each party may fill %d MiB\n",
 			c.Whole, c.Growing, c.Bytes>>20, hotline.FilesOfOne>>20)
+	}
+	if limit := cfg.DeleteFilesAfter.Duration; limit > 0 {
+		fmt.Fprintf(out, "sealed files are deleted for good %d days after their statement, also in open cases\n",
+			limit/(24*time.Hour))
 	}
 	if c.Damaged > 0 {
 		fmt.Fprintf(out, "%d sealed files were damaged and end with .damaged: check the disk; the running node takes them again from other nodes\n", c.Damaged)

@@ -28,6 +28,7 @@ func newReloadCmd(path *string) *cobra.Command {
 	return &cobra.Command{Use: "reload", Short: "have the running node read its page channels again", Args: cobra.NoArgs,
 		Long: "reload has the running node read the [[page]] and [[officer]] tables again, with their secrets and\n" +
 			"certificates. systemctl reload runs it. Open pages go on, and a bad file leaves the old channels working.\n" +
+			"It also takes delete_files_after.\n" +
 			"Other settings, and credentials of systemd, change only with a restart: reload says so.\n" +
 			"SIGHUP has the same effect, and its result is in the node's log.\n" +
 			"The exit code is 0 only if nothing is left to do.",
@@ -154,6 +155,7 @@ func (w *configWatch) reload(apply func(*config.Config) error) (*reloadResult, e
 		return nil, err
 	}
 	w.running.Pages, w.running.Officers, w.pageSecrets, w.equal = cfg.Pages, cfg.Officers, digests, nil
+	w.running.DeleteFilesAfter = cfg.DeleteFilesAfter
 	for _, p := range cfg.Pages {
 		r.Channels = append(r.Channels, p.Name)
 	}

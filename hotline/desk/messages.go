@@ -239,5 +239,11 @@ type PieceRequest struct {
 	Verify bool `cbor:"3,keyasint,omitempty"`
 }
 
-// FilesRequest requests the sealed files that statements name, newest first.
-type FilesRequest struct{}
+// FilesRequest requests the sealed files that drafts and the statements of the last
+// hotline.FileMemory name, newest first. A node of 0.13 refuses both fields.
+type FilesRequest struct {
+	// Sealed asks only for this file, whatever its age. Of an old one the answer has only Sealed,
+	// Held, Whole and Gone.
+	Sealed *hotline.ID `cbor:"1,keyasint,omitempty"`
+	All    bool        `cbor:"2,keyasint,omitempty"` // adds the older files, and those that are gone
+}

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ready"
 )
 
@@ -75,6 +76,8 @@ type FileView struct {
 	Whole     bool          `cbor:"10,keyasint" json:"whole"`
 	// Draft is set if the statement with this file still waits for a signature.
 	Draft bool `cbor:"11,keyasint,omitempty" json:"draft,omitempty"`
+	// Gone says why no node that answers has the file, if it will not come.
+	Gone files.Gone `cbor:"12,keyasint,omitempty" json:"gone,omitempty"`
 }
 
 // OutgoingView is a local statement with an envelope for one addressee.

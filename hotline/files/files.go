@@ -16,27 +16,33 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 )
 
-// File name suffixes. A complete file has none.
+// File name suffixes. A complete file has none. [Gone] has those of tombstones.
 const (
 	partial = ".part"
-	removed = ".removed" // an operator's tombstone: the node neither keeps nor accepts the file
 	damaged = ".damaged" // suffix of a file that was corrupted on disk
 )
 
 // Folder is a directory of sealed files. It is safe for concurrent use.
 type Folder struct {
-	dir string
-	mu  sync.Mutex // held while a piece is appended
+	// Space returns the free bytes of the folder's disk and its size, or zeros if they are unknown.
+	Space func() (free, size uint64)
+
+	dir   string
+	mu    sync.Mutex                    // held while a piece is appended
+	bytes atomic.Pointer[atomic.Uint64] // size of all files; nil before the first listing
 }
 
 // Open returns the folder at dir. The directory is made with the first file.
-func Open(dir string) *Folder { return &Folder{dir: dir} }
+func Open(dir string) *Folder {
+	return &Folder{dir: dir, Space: func() (free, size uint64) { return Space(filepath.Dir(dir)) }}
+}
 
 func (f *Folder) filePath(name hotline.ID) string { return filepath.Join(f.dir, name.String()) }
 
@@ -51,18 +57,15 @@ func (f *Folder) Held(name hotline.ID) (size uint64, whole bool) {
 	return 0, false
 }
 
-// Removed reports whether an operator has removed the file for good.
-func (f *Folder) Removed(name hotline.ID) bool {
-	_, err := os.Stat(f.filePath(name) + removed)
-	return err == nil
-}
-
-// HasRoom reports whether hotline.FileSpare bytes would remain free after storing a file of this
-// size, so that files never fill the disk that the log is on. It returns true if the free space is
-// unknown.
-func (f *Folder) HasRoom(size uint64) bool {
-	free, disk := Space(filepath.Dir(f.dir))
-	return disk == 0 || free >= size+hotline.FileSpare
+// Lacks returns how many more bytes must be free before a file of this size can be stored.
+// hotline.FileSpare bytes always stay free, so that files never fill the disk that the log is on.
+// It returns 0 if the free space is unknown.
+func (f *Folder) Lacks(size uint64) uint64 {
+	free, disk := f.Space()
+	if disk == 0 {
+		return 0
+	}
+	return size + hotline.FileSpare - min(free, size+hotline.FileSpare)
 }
 
 // ErrOther means that a completed file's hash does not match its name. The file is deleted.
@@ -85,6 +88,7 @@ func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held u
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return held, err
 	}
+	defer func(before uint64) { f.countBytes(before, held) }(held)
 	file, err := os.OpenFile(f.filePath(name)+partial, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return held, err
@@ -114,7 +118,7 @@ func (f *Folder) verifyAndRename(name hotline.ID, size uint64, file *os.File) (s
 	}
 	// A statement that names the file may be committed next, so a power cut must not take the name
 	// away, nor the directory, which was made with the first file.
-	return size, errors.Join(keys.SyncDir(f.dir), keys.SyncDir(filepath.Dir(f.dir)))
+	return size, errors.Join(f.clearTombstones(name), keys.SyncDir(f.dir), keys.SyncDir(filepath.Dir(f.dir)))
 }
 
 // matchesHash reports whether a file has the hash of its name.
@@ -181,22 +185,55 @@ type Info struct {
 	path, ending string
 }
 
+// IsWhole reports whether the file is complete, and not known to be damaged.
+func (i *Info) IsWhole() bool { return i.ending == "" }
+
 // List returns the files in the folder, including incomplete ones.
-func (f *Folder) List() (list []Info, err error) {
+func (f *Folder) List() ([]Info, error) {
+	list, _, err := f.Survey()
+	return list, err
+}
+
+// Survey is like List, but also returns the reasons in the tombstones.
+func (f *Folder) Survey() (list []Info, gone map[hotline.ID]Gone, err error) {
 	entries, err := os.ReadDir(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		err = nil
 	}
+	gone = map[hotline.ID]Gone{}
+	total := new(atomic.Uint64)
 	for _, e := range entries {
 		ending := filepath.Ext(e.Name())
 		raw, wrong := hex.DecodeString(strings.TrimSuffix(e.Name(), ending))
-		about, gone := e.Info()
-		if wrong == nil && gone == nil && len(raw) == len(hotline.ID{}) && ending != removed {
-			list = append(list, Info{hotline.ID(raw), uint64(about.Size()), about.ModTime(),
-				filepath.Join(f.dir, e.Name()), ending})
+		if wrong != nil || len(raw) != len(hotline.ID{}) {
+			continue
+		}
+		name := hotline.ID(raw)
+		if why := Gone(strings.TrimPrefix(ending, ".")); why.IsKnown() {
+			gone[name] = gone[name].Or(why)
+		} else if about, err := e.Info(); err == nil {
+			list = append(list, Info{name, uint64(about.Size()), about.ModTime(), filepath.Join(f.dir, e.Name()), ending})
+			total.Add(uint64(about.Size()))
 		}
 	}
-	return list, err
+	f.bytes.Store(total)
+	return list, gone, err
+}
+
+// Bytes returns the size of all files. Only its first call lists them, so it misses what others
+// have changed since the last listing.
+func (f *Folder) Bytes() uint64 {
+	if f.bytes.Load() == nil {
+		_, _ = f.List() // an unreadable directory counts as empty
+	}
+	return uint64(max(0, int64(f.bytes.Load().Load())))
+}
+
+// countBytes records that a file's size has changed.
+func (f *Folder) countBytes(before, after uint64) {
+	if total := f.bytes.Load(); total != nil {
+		total.Add(after - before)
+	}
 }
 
 // Count holds the numbers of files in a folder and their total size.
@@ -227,5 +264,9 @@ func (f *Folder) Count() (c Count, err error) {
 func (f *Folder) Remove(i *Info) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return os.Remove(i.path)
+	if err := os.Remove(i.path); err != nil {
+		return err
+	}
+	f.countBytes(i.Size, 0)
+	return nil
 }

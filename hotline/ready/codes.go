@@ -77,6 +77,9 @@ const (
 
 	addressUnconfirmed Code = "address-unconfirmed"
 	diskSlow           Code = "disk-slow"
+	filesYield         Code = "files-yield"
+	filesUnlisted      Code = "files-unlisted"
+	fileLimitDiffers   Code = "file-limit-differs"
 	nodeFar            Code = "node-far"
 	LogDisputed        Code = "log-disputed"
 )
@@ -120,6 +123,12 @@ var usual = map[Code]Finding{
 			"and start it again"},
 	diskSlow: {Severity: Degraded,
 		Fix: "check that disk, and what else uses it, such as a backup; if that node leads and the others are sound, stop it"},
+	filesYield: {Severity: Degraded,
+		Fix: "enlarge the disk; until then, have an authority save the files with hotline backup DIR --files"},
+	filesUnlisted: {Severity: Degraded,
+		Fix: "see with hotline file list --all which party sends so many, and ask it to stop (MACHINES.md, Files)"},
+	fileLimitDiffers: {Severity: Degraded,
+		Fix: "give every node the same delete_files_after in hotlined.toml, then run sudo hotlined reload there"},
 	nodeFar: {Severity: Degraded,
 		Fix: "check the network between these nodes; if the distance is real, see MACHINES.md, Nodes at other sites"},
 	LogDisputed: {Severity: Degraded,

@@ -44,6 +44,7 @@ func (c *readinessChecker) checkGroupHealth() {
 	}
 	c.compareOfficerAddresses()
 	c.compareHeartbeats()
+	c.compareFileLimits()
 	c.adviseOnStandingIn()
 	if len(versions) > 1 {
 		c.addFinding(MixedVersions, nil, "the nodes differ: %s", joinNames(builds))
@@ -113,6 +114,28 @@ func (c *readinessChecker) reportSilent(n *Node) {
 		f.Fix = "see no-leader"
 	case c.Directory != nil && c.Directory.Node(n.Name) == nil:
 		f.Fix = "it has left the directory: the group drops it once the listed nodes run and vote"
+	}
+}
+
+// compareFileLimits reports nodes that delete files at different ages. One of them either breaks
+// the party's law or loses its evidence.
+func (c *readinessChecker) compareFileLimits() {
+	var names, limits []string
+	distinct := map[time.Duration]bool{}
+	for _, n := range c.Nodes {
+		if n.FileLimit == nil {
+			continue
+		}
+		distinct[*n.FileLimit] = true
+		names = append(names, n.Name)
+		if *n.FileLimit == 0 {
+			limits = append(limits, n.Name+" keeps them")
+		} else {
+			limits = append(limits, fmt.Sprintf("%s deletes them after %d days", n.Name, *n.FileLimit/(24*time.Hour)))
+		}
+	}
+	if len(distinct) > 1 {
+		c.addFinding(fileLimitDiffers, names, "the nodes differ about old files: %s", joinNames(limits))
 	}
 }
 

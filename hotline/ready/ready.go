@@ -192,6 +192,8 @@ type Node struct {
 	// unknown.
 	InodesFree uint64 `json:"inodes_free,omitempty"`
 	Inodes     uint64 `json:"inodes,omitempty"`
+	// FileLimit is the age at which the node deletes files, or 0; nil from an older release.
+	FileLimit *time.Duration `json:"file_limit,omitempty"`
 	// PeersAhead holds how far the clocks of other parties are ahead of the node's, where they
 	// differ by more than hotline.SkewMark. PeersOnTime counts the others that state a time.
 	PeersAhead  map[hotline.Party]time.Duration `json:"peers_ahead,omitempty"`

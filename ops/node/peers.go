@@ -96,8 +96,20 @@ func (n *Node) wirePeers() {
 	p.bodies = bodyChecker{store: n.store, log: n.log, docs: n.docs, keys: n.keys, composer: n.composer}
 	p.files = filestore.New(filestore.Config{Dir: fileDir(n.cfg), Rate: cmp.Or(n.opt.fileRate, hotline.FileRate),
 		Party: party, Ledger: n.store, Log: n.log, Now: n.now, Group: n.group, Keys: n.keys, Roster: n.roster,
-		Line:    p.line,
+		Line: p.line, PeersContradictClock: n.peersContradictClock,
 		Enabled: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindEvidence) }})
+	p.files.SetLimit(n.cfg.DeleteFilesAfter.Duration)
+}
+
+// peersContradictClock reports whether peers state their time, and none agrees with this node.
+func (n *Node) peersContradictClock() bool {
+	offsets := n.peers.lines.clockOffsets(n.peers.line.Status(), 0)
+	for _, ahead := range offsets {
+		if ahead.Abs() <= hotline.SkewMark {
+			return false
+		}
+	}
+	return len(offsets) > 0
 }
 
 func (n *Node) openGateway(c config.Envelopes) (*gateway.Gateway, error) {

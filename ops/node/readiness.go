@@ -44,6 +44,7 @@ func (n *Node) readinessReport() ready.Node {
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	r.InodesFree, r.Inodes = readiness.Inodes(n.cfg.Data)
+	r.FileLimit = new(n.peers.files.Limit())
 	r.Visits = n.local.desks.Visitors.Report()
 	pages := n.local.addresses.Pages()
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(pages, n.local.addresses.Officers())
@@ -208,6 +209,8 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.HeartbeatFails, n.local.heartbeat.Alarm())
 	addAboutParties(ready.PeerForked, n.local.witness.ForkAlarms())
 	add(ready.BackupOld, n.local.backups.Alarm())
+	add("files-yield", n.peers.files.RoomAlarm())
+	add("files-unlisted", n.peers.files.CatalogAlarm())
 	add(ready.SensorDeaf, n.local.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {
 		list = list[:maxFaults]

@@ -6,7 +6,8 @@ import (
 )
 
 // ReloadPages has the node page with the channels and officers of cfg, and reads their secrets and
-// certificates. Open pages go on. After an error nothing has changed.
+// certificates. Open pages go on. It also takes the limit on the age of files. After an error
+// nothing has changed.
 func (n *Node) ReloadPages(cfg *config.Config) error {
 	n.local.reloading.Lock()
 	defer n.local.reloading.Unlock()
@@ -23,5 +24,6 @@ func (n *Node) ReloadPages(cfg *config.Config) error {
 	}
 	useMail()
 	n.local.pager.Reloaded(cfg.Pages)
+	n.peers.files.SetLimit(cfg.DeleteFilesAfter.Duration)
 	return nil
 }

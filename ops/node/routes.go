@@ -61,7 +61,7 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 	case a.DirectoryAfter != 0:
 		return n.members.ServeNewerDirectory(a.DirectoryAfter)
 	case a.Piece != nil:
-		return n.peers.files.StoreOrReadPiece(a.Piece)
+		return n.peers.files.StoreOrReadPiece(ctx, a.Piece)
 	case a.Keys != nil:
 		return n.keys.AnswerKeyQuery(*a.Keys)
 	case len(a.Addresses) > 0:

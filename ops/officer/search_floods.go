@@ -38,11 +38,16 @@ func (x *Searcher) readLists(ctx context.Context, s *Session) {
 	defer cancel()
 	settled := 0
 	for _, r := range unread {
-		if !isWhole[r.List.File] || budget.Err() != nil {
+		if budget.Err() != nil {
+			break
+		}
+		whole, isRecent := isWhole[r.List.File]
+		isOld := !isRecent && r.Time < s.Time()-hotline.Time(hotline.FileMemory.Milliseconds())
+		if !whole && !isOld {
 			continue
 		}
 		sources, ok, err := s.Courier().ListSources(ctx, r.ID)
-		if err != nil {
+		if err != nil && !query.IsFileGoneForGood(err) {
 			continue
 		}
 		if settled++; !ok {

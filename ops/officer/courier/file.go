@@ -240,30 +240,26 @@ func (s *Courier) AttachmentDownloadProgress(ctx context.Context, body hotline.B
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil
 	}
-	// If the list cannot be read, the statement is shown without it.
-	if v, _ := s.findListedFile(ctx, e.File); v != nil {
-		return v
+	v, _ := s.Conn.File(ctx, e.File.Sealed.Hash) // without an answer, the statement is shown all the same
+	if v == nil {
+		v = new(desk.FileView)
 	}
-	return &desk.FileView{Name: e.File.Name, Size: e.File.Size, Total: e.File.Sealed.Size}
-}
-
-// findListedFile returns a file as our group lists it, or nil.
-func (s *Courier) findListedFile(ctx context.Context, f *hotline.File) (*desk.FileView, error) {
-	list, err := s.Conn.Files(ctx)
-	for i := range list {
-		if list[i].Sealed == f.Sealed.Hash {
-			return &list[i], nil
-		}
+	if v.Total == 0 { // a node does not read an old statement for this
+		v.Name = e.File.Name
+		v.Size = e.File.Size
+		v.Total = e.File.Sealed.Size
 	}
-	return nil, err
+	return v
 }
 
 // hasArrived reports whether our group holds all of a statement's file. It returns an error only
-// for a refusal, which no waiting would cure.
+// for a refusal or a file that is gone, which no waiting would cure.
 func (s *Courier) hasArrived(ctx context.Context, st *hotline.Statement, f *hotline.File) (bool, error) {
 	ctx = desk.TrackStale(ctx)
-	v, err := s.findListedFile(ctx, f)
+	v, err := s.Conn.File(ctx, f.Sealed.Hash)
 	switch code := hotline.CodeOf(err); {
+	case v != nil && v.Gone != "":
+		return false, query.FileGone(v.Gone)
 	case v != nil:
 		return v.Whole, nil
 	case code == hotline.CodeDenied, code == hotline.CodeMalformed:
@@ -348,7 +344,8 @@ func (s *Courier) BackUpFiles(ctx context.Context, dir string,
 // BackUpNewFiles is BackUpFiles, but fetches no file that previousDir holds undamaged.
 func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previousDir string,
 	copyFiles bool) (copied, notCopied []desk.FileView, err error) {
-	list, err := s.Conn.Files(ctx)
+	list, err := s.Conn.AllFiles(ctx)
+	list = slices.DeleteFunc(list, func(f desk.FileView) bool { return f.Gone != "" })
 	if err != nil || !copyFiles {
 		return nil, list, err
 	}

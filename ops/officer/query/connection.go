@@ -116,18 +116,6 @@ func (s *Connection) UploadFile(ctx context.Context, src io.ReaderAt, f *hotline
 	return nil
 }
 
-// Files returns the files that statements name, newest first.
-func (s *Connection) Files(ctx context.Context) (list []desk.FileView, err error) {
-	err = s.Client.Stream(ctx, &desk.Request{Files: &desk.FilesRequest{}}, func(r *desk.Reply) error {
-		if r.File == nil || len(list) >= hotline.MaxFileTags*hotline.MaxParties {
-			return fault.BadAnswer("no file")
-		}
-		list = append(list, *r.File)
-		return nil
-	})
-	return list, err
-}
-
 // DownloadFile fetches a sealed file from the group. If the hash is wrong it retries once, which
 // makes the node replace its damaged copy.
 func (s *Connection) DownloadFile(ctx context.Context, to *os.File, f *hotline.SealedFile) error {
@@ -156,6 +144,9 @@ func (s *Connection) downloadPieces(ctx context.Context, dst *os.File, f *hotlin
 			return false, fault.BadAnswer("no piece of the file")
 		}
 		if len(r.Piece.Bytes) == 0 {
+			if v, _ := s.File(ctx, f.Hash); v != nil && v.Gone != "" {
+				return false, FileGone(v.Gone)
+			}
 			return false, fault.Say(hotline.CodeBusy, "hotline file list shows the progress", "file-waits",
 				"held", prose.Bytes(held), "size", prose.Bytes(f.Size))
 		}

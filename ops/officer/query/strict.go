@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -69,14 +70,14 @@ func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) (hasAl
 		found := glean.File(ctx, content, left)
 		list[i].InFile = found.Words
 		read[q.From] += max(found.Size, int(e.File.Size))
-		hasAll = hasAll && !found.Partial && (err == nil || isStillOnItsWay(err))
+		hasAll = hasAll && !found.Partial && (err == nil || isNotOnOurNodes(err))
 	}
 	return hasAll
 }
 
-func isStillOnItsWay(err error) bool {
+func isNotOnOurNodes(err error) bool {
 	reason, _ := fault.ReasonAndID(err)
-	return reason == "file-waits"
+	return reason == "file-waits" || strings.HasPrefix(reason, "file-gone-")
 }
 
 func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request,

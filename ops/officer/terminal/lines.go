@@ -21,10 +21,16 @@ func (p *Sheet) QuestionLines(questionWithVotes *words.Counted) []string {
 		"    " + p.Label("closes") + " " + p.Clock(questionWithVotes.Count.Closes) + "; " + p.Formatter().VoteSummary(questionWithVotes.Count)}
 }
 
-// FileLine returns a line for a file: statement, author, arrived part, label and name.
+// FileLine returns a line for a file: statement, author, arrived part, label and name. Why a file
+// is gone follows on a line of its own.
 func (p *Sheet) FileLine(f *desk.FileView) string {
-	return p.Short(strings.Join([]string{f.Statement.Short(), p.party(f.From), p.Formatter().FormatDownloadProgress(f),
-		p.Isolate(f.TLP.String()), p.bidiIsolatedLine(f.Name)}, "  "), 0)
+	progress, why := p.Formatter().FormatDownloadProgress(f), ""
+	if f.Gone != "" {
+		why = "\n    " + progress
+		progress = "-"
+	}
+	return p.Short(strings.Join([]string{f.Statement.Short(), p.party(f.From), progress,
+		p.Isolate(f.TLP.String()), p.bidiIsolatedLine(f.Name)}, "  "), 0) + why
 }
 
 // ItemLine returns a statement of the inbox as one line.

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/files"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
@@ -164,8 +165,11 @@ func (p *Formatter) incidentName(f *hotline.Facts) string {
 }
 
 // FormatDownloadProgress returns the size of an attached file, or how much of it has arrived if it
-// is incomplete.
+// is incomplete, or why it is gone.
 func (p *Formatter) FormatDownloadProgress(download *desk.FileView) string {
+	if download.Gone != "" {
+		return p.Text("failure.file-gone-" + string(download.Gone.Or(files.Missing)))
+	}
 	if download.Whole {
 		return prose.Bytes(download.Size)
 	}

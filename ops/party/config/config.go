@@ -22,8 +22,8 @@ import (
 // sensor.MaxPrefixes networks.
 const maxSize = 8 << 20
 
-// Config is the whole configuration of one node. A running node can reload Pages and Officers; any
-// other change takes effect after a restart.
+// Config is the whole configuration of one node. A running node can reload Pages, Officers and
+// DeleteFilesAfter; any other change takes effect after a restart.
 type Config struct {
 	Party      string `toml:"party"`
 	Node       string `toml:"node"`
@@ -38,6 +38,8 @@ type Config struct {
 	MustSend []string `toml:"must_send,omitempty"`
 	// Backups is empty, or BackupsElsewhere.
 	Backups string `toml:"backups,omitempty"`
+	// DeleteFilesAfter is the age at which attached files are deleted; zero means never.
+	DeleteFilesAfter Duration `toml:"delete_files_after,omitempty" json:",omitzero"`
 
 	Keys      Keys      `toml:"keys"`
 	Proxy     Proxy     `toml:"proxy,omitempty"`

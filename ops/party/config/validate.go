@@ -79,6 +79,14 @@ var rules = []rule{
 		}
 		return ""
 	}},
+	{"delete_files_after", func(c *Config) string {
+		const day = 24 * time.Hour
+		if age := c.DeleteFilesAfter.Duration; age != 0 && (age < hotline.FileMemory || age > 36500*day) {
+			return fmt.Sprintf(`%v is not from %d to 36500 days: write it like "730d", or leave the key out to keep files`,
+				age, hotline.FileMemory/day)
+		}
+		return ""
+	}},
 	{"keys.dir", func(c *Config) string {
 		if token.IsAddress(c.Keys.Dir) {
 			return "the keys of a group must be in files, since tokens lack their algorithms: write the directory of the key files; officers' and root keys may be in tokens"

@@ -23,10 +23,15 @@ func newFileCmd(a *cli.App) *cobra.Command {
 }
 
 func newFileListCmd(a *cli.App) *cobra.Command {
-	list := &cobra.Command{Use: "list", Short: "List the files with the part that has arrived, newest first",
+	list := &cobra.Command{Use: "list", Short: "List the recent files with the part that has arrived, newest first",
 		Args: cobra.NoArgs}
+	all := list.Flags().Bool("all", false, "also list the files that are older than 90 days, and say why any is gone")
 	list.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
-		files, err := s.Connection().Files(ctx)
+		listFiles := s.Connection().Files
+		if *all {
+			listFiles = s.Connection().AllFiles
+		}
+		files, err := listFiles(ctx)
 		if err != nil {
 			return err
 		}

@@ -228,7 +228,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Piece != nil:
 		return d.sendPiece(ctx, who, r.Piece, send)
 	case r.Files != nil:
-		return d.listFiles(ctx, who, send)
+		return d.listFiles(ctx, who, r.Files, send)
 	case r.Outgoing != nil:
 		return d.Envelopes.Outgoing(ctx, who, r.Outgoing, send)
 	case r.Incoming != nil:

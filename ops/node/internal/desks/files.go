@@ -28,19 +28,19 @@ func (d *Dispatcher) sendPiece(ctx context.Context, who *desk.Officer, r *desk.P
 }
 
 // listFiles leaves out the files that a reader may not have.
-func (d *Dispatcher) listFiles(ctx context.Context, who *desk.Officer, send sendFunc) error {
+func (d *Dispatcher) listFiles(ctx context.Context, who *desk.Officer, r *desk.FilesRequest, send sendFunc) error {
 	if who.Ceiling() == 0 {
-		return d.Files.SendFileList(send)
+		return d.Files.SendFileList(ctx, r, send)
 	}
 	if err := d.Files.CatchUp(ctx); err != nil {
 		return err
 	}
-	return d.Files.SendFileList(func(r *desk.Reply) error {
-		allowed, err := d.readerMayHave(who, r.File.Sealed)
-		if !allowed || r.File.Draft {
+	return d.Files.SendFileList(ctx, r, func(reply *desk.Reply) error {
+		allowed, err := d.readerMayHave(who, reply.File.Sealed)
+		if !allowed || reply.File.Draft {
 			return err
 		}
-		return send(r)
+		return send(reply)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/timing"
@@ -15,10 +16,11 @@ import (
 )
 
 // Run downloads missing files until ctx ends. It checks for them whenever the log has grown or a
-// retry is due.
+// retry is due. Concurrently it sweeps the old files.
 func (s *Store) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
+	wg.Go(func() { s.sweepLoop(ctx) })
 	var seen <-chan struct{}
 	var next hotline.Time
 	for timing.SleepToSecond(ctx) {
@@ -43,7 +45,7 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (checkAg
 		if s.index.tryClaimDownloadSlot(by) {
 			wg.Go(func() {
 				defer s.index.releaseDownloadSlot(by)
-				s.downloadSmallestFirst(ctx, list, s.nodesToDownloadFrom)
+				s.downloadSmallestFirst(ctx, s.withoutRemoved(ctx, list), s.nodesToDownloadFrom)
 			})
 		}
 	}
@@ -67,6 +69,23 @@ func (s *Store) missingFiles() (missing map[hotline.Party][]fileRef, next hotlin
 		missing[t.by] = append(missing[t.by], t)
 	}
 	return missing, next
+}
+
+// withoutRemoved leaves out the files that technicians have removed from our other nodes, so that a
+// new node does not fetch them from a peer again. It does not delay a file that has just been sent.
+func (s *Store) withoutRemoved(ctx context.Context, list []fileRef) []fileRef {
+	p := s.newPoll()
+	return slices.DeleteFunc(list, func(t fileRef) bool {
+		if s.Now()-t.recordedAt < group.Millis(maxRetryDelay) {
+			return false
+		}
+		h := p.ask(ctx, t.fileHash())
+		if !p.isGivenUp(h) || h.gone != files.Removed {
+			return false
+		}
+		s.markGone(t.fileHash(), files.Removed)
+		return true
+	})
 }
 
 const (
@@ -100,7 +119,7 @@ func (s *Store) downloadFile(ctx context.Context, t *fileRef, sources []pieceSou
 	until time.Time) (pause time.Duration) {
 	size := t.file.Sealed.Size
 	before, _ := s.folder.Held(t.fileHash())
-	if !s.folder.HasRoom(size) {
+	if err := s.makeRoom(ctx, t.fileHash(), size, before, 0); err != nil {
 		s.Log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement",
 			t.statement.Short(), "bytes", size)
 		return badFileDelay
@@ -126,7 +145,7 @@ func (s *Store) downloadFile(ctx context.Context, t *fileRef, sources []pieceSou
 				sources = sources[1:]
 			}
 		}
-		if _, err := s.folder.Add(t.fileHash(), size, held, piece); err != nil {
+		if _, err := s.addPiece(ctx, t.fileHash(), size, held, piece); err != nil {
 			s.Log.Warn("a sealed file cannot be stored", "from", t.by, "statement", t.statement.Short(), "why", err)
 			return badFileDelay
 		}

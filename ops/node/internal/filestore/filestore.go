@@ -1,7 +1,19 @@
 // Package filestore keeps a node's copies of the sealed files that statements refer to (SPEC §9.9).
-// The leader downloads files from other parties, and every node copies those that another node of
-// its group holds. The index of files is rebuilt from the log at each start, so only the files
-// themselves are stored. Start with [Store].
+// Start with [Store].
+//
+// A file is recent for hotline.FileMemory after its statement. It then counts against its author's
+// quota, the leader downloads it from other parties, and peers get it. The index of recent files
+// (index.go) is rebuilt from the log at each start.
+//
+// After that it is old, and serves only our own officers. The work of a start, of each second and
+// of a case's page must not grow with the years, so old files have their own parts:
+//
+//   - The catalog lists the statements of the whole log that name files. It is saved, and is loaded
+//     only when it is needed (catalog.go, scan.go).
+//   - An hourly sweep deletes orphans and what the party's limit demands (sweep.go), and copies what
+//     this node lacks from the others (copy.go). It does not trust a clock that has jumped (age.go).
+//   - Old files yield to new ones (yield.go), in the order of their cases (cases.go). Each node
+//     decides that for its own disk, and leaves a tombstone, so that the file does not come back.
 package filestore
 
 import (
@@ -10,6 +22,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -25,13 +38,22 @@ import (
 	"example.org/hotline/ops/node/internal/keyring"
 )
 
+// Group is what a Store needs of a [group.Group].
+type Group interface {
+	OtherNodes() []string
+	IsLeader() bool
+	AskNode(ctx context.Context, name string, r *group.Request) *group.Reply
+	CatchUp(ctx context.Context) error
+	CheckClock(ctx context.Context) (confirmed bool, better []string)
+}
+
 // Config holds what a Store needs.
 type Config struct {
 	Dir    string
 	Rate   int // bytes per second to other parties, and the same from them
 	Party  hotline.Party
 	Ledger *store.Store
-	Group  *group.Group
+	Group  Group
 	Keys   *keyring.Keyring
 	Roster *endpoint.RosterTracker
 	Line   *link.Line
@@ -39,6 +61,8 @@ type Config struct {
 	Now    func() hotline.Time
 
 	Enabled func() bool // whether the convention in force allows files
+	// PeersContradictClock reports whether all peers that state a time disagree with Now.
+	PeersContradictClock func() bool
 }
 
 // Store holds sealed files, downloads missing ones, and serves them to officers, peers and the
@@ -47,29 +71,54 @@ type Store struct {
 	Config
 	folder          *files.Folder
 	index           fileRefIndex
-	mentions        mentionIndex
 	inRate, outRate *rate.Limiter
+	uploads         uploads
 
 	scanning sync.Mutex // guards started and scanned
 	started  bool
-	scanned  uint64 // log entries below this index have been searched for attached files
+	scanned  uint64 // log entries below this index have been searched for recent files
 
-	swept time.Time // only Run uses it
+	catalog    catalog
+	cataloging chan struct{} // see lockCatalog; also guards loaded
+	loaded     bool
+
+	limit    atomic.Int64 // see SetLimit
+	usage    atomic.Pointer[usage]
+	clock    deletionClock
+	room     room
+	verdicts verdicts
+	sweeper  sweeper
+	scrubs   int64 // only Scrub uses it
 }
 
 // New returns the store for the directory c.Dir.
 func New(c Config) *Store {
 	limit := func() *rate.Limiter { return rate.NewLimiter(rate.Limit(c.Rate), max(c.Rate, hotline.MaxPiece)) }
-	return &Store{Config: c, folder: files.Open(c.Dir), inRate: limit(), outRate: limit(),
-		mentions: mentionIndex{byFile: map[hotline.ID][]mention{}},
-		index:    fileRefIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}}}
+	s := &Store{Config: c, folder: files.Open(c.Dir), inRate: limit(), outRate: limit(),
+		index:      fileRefIndex{wait: map[hotline.ID]hotline.Time{}, downloading: map[hotline.Party]bool{}},
+		uploads:    uploads{sizes: map[hotline.ID]uint64{}},
+		cataloging: make(chan struct{}, 1),
+		room:       room{yielding: make(chan struct{}, 1)},
+		verdicts:   verdicts{byCase: map[hotline.CaseID]verdict{}},
+		scrubs:     time.Now().Unix() / (24 * 60 * 60)} // a restart goes on with today's share
+	s.catalog.reset(catalogData{})
+	return s
 }
 
+// SetLimit has files deleted at this age, even those of open cases. Zero means never.
+func (s *Store) SetLimit(age time.Duration) { s.limit.Store(int64(age)) }
+
+// Limit returns what SetLimit has set.
+func (s *Store) Limit() time.Duration { return time.Duration(s.limit.Load()) }
+
 // ServePieceToPeer returns part of a file to a peer that is entitled to it.
-func (s *Store) ServePieceToPeer(_ context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
+func (s *Store) ServePieceToPeer(ctx context.Context, from hotline.Party, f *link.FilePart) *link.Answer {
+	entitled, err := s.peerMayHave(ctx, from, f.Name)
 	switch {
-	case !s.index.partyMayRead(from, f.Name):
-		return &link.Answer{Code: hotline.CodeNotFound, Text: "no statement of yours or to you names this file"}
+	case err != nil:
+		return &link.Answer{Code: hotline.CodeBusy, Text: "this node is still reading its log"}
+	case !entitled:
+		return &link.Answer{Code: hotline.CodeNotFound, Text: "no recent statement of yours or to you names this file"}
 	case s.hasUrgentDelivery(from):
 		return &link.Answer{Code: hotline.CodeBusy, Text: "urgent statements go first"}
 	case !s.outRate.AllowN(time.Now(), hotline.MaxPiece):
@@ -82,15 +131,47 @@ func (s *Store) ServePieceToPeer(_ context.Context, from hotline.Party, f *link.
 	return &link.Answer{Piece: piece}
 }
 
+// peerMayHave reports whether a recent statement from or to a peer names a file. Only a statement
+// of ours can make an old file recent for peers again, or any that knew the hash could have it.
+func (s *Store) peerMayHave(ctx context.Context, peer hotline.Party, name hotline.ID) (bool, error) {
+	authors := s.index.authorsFor(peer, name, s.recentSince())
+	if len(authors) == 0 || slices.Contains(authors, s.Party) {
+		return len(authors) > 0, nil
+	}
+	if err := s.CatchUp(ctx); err != nil {
+		return false, err
+	}
+	mentions, _ := s.catalog.lookup(name)
+	if !s.catalog.isComplete() {
+		return false, errLogUnread
+	}
+	for i, m := range slices.Backward(mentions) {
+		if m.From == s.Party && m.At >= s.recentSince() {
+			break
+		}
+		if m.From != s.Party && i > 0 && m.At-mentions[i-1].At > group.Millis(hotline.FileMemory) {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
 // StoreOrReadPiece handles a request from another node of our group. It stores the piece and
 // replies with how many bytes of the file it now holds or, if p.Size is zero, with the bytes at
 // p.From.
-func (s *Store) StoreOrReadPiece(p *group.FilePiece) *group.Reply {
+func (s *Store) StoreOrReadPiece(ctx context.Context, p *group.FilePiece) *group.Reply {
 	var t group.Reply
 	var err error
-	if p.Size > 0 {
-		t.Index, err = s.folder.Add(p.Name, p.Size, p.From, p.Bytes)
-	} else {
+	switch {
+	case p.About:
+		if size, whole := s.folder.Held(p.Name); whole {
+			return &group.Reply{Index: size}
+		}
+		t.Gone = s.folder.WhyGone(p.Name)
+	case p.Size > 0:
+		t.Index, err = s.addPiece(ctx, p.Name, p.Size, p.From, p.Bytes)
+		s.uploads.note(p.Name, t.Index)
+	default:
 		t.Piece, err = s.folder.Piece(p.Name, p.From, hotline.DeskPiece)
 	}
 	if err != nil {
@@ -105,12 +186,16 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	switch {
 	case !s.Enabled():
 		return hotline.Refuse(hotline.CodeUnknownKind, "files need a convention of suite %d", hotline.Suite2)
-	case r.From == 0 && s.ourPartyFilesSize()+r.Size > hotline.FilesOfOne:
+	case r.From > 0 || s.fitsOurQuota(r.Name, r.Size):
+	case s.CatchUp(ctx) != nil: // the log may name the file, or others that have counted
+		return errLogUnread
+	case !s.fitsOurQuota(r.Name, r.Size):
 		return hotline.Refuse(hotline.CodeTooLarge,
-			"the files of %s fill their %d MiB: have a technician remove old ones, or name the file without attaching it",
-			s.Party, hotline.FilesOfOne>>20)
-	case r.From == 0 && !s.folder.HasRoom(r.Size):
-		return hotline.Refuse(hotline.CodeBusy, "the disk of the node is nearly full: tell a technician")
+			"the recent files of %s fill their %d MiB or %d places: have a technician remove some, "+
+				"or name the file without attaching it", s.Party, hotline.FilesOfOne>>20, hotline.MaxFileTags)
+	}
+	if err := s.makeRoom(ctx, r.Name, r.Size, r.From, uint64(len(r.Piece))); err != nil {
+		return err
 	}
 	p := &group.FilePiece{Name: r.Name, From: r.From, Size: r.Size, Bytes: r.Piece}
 	others := s.Group.OtherNodes()
@@ -121,7 +206,7 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	for i, name := range others {
 		wg.Go(func() { held[1+i] = s.Group.AskNode(ctx, name, &group.Request{Piece: p}).Index })
 	}
-	t := s.StoreOrReadPiece(p)
+	t := s.StoreOrReadPiece(ctx, p)
 	held[0] = t.Index
 	wg.Wait()
 	if t.Code != "" {
@@ -129,20 +214,6 @@ func (s *Store) Upload(ctx context.Context, r *desk.KeepRequest, send func(*desk
 	}
 	slices.Sort(held)
 	return send(&desk.Reply{Keep: &desk.KeepView{Held: held[(len(held)-1)/2]}})
-}
-
-// ourPartyFilesSize returns the total size of our party's files, including uploads that no
-// statement refers to yet.
-func (s *Store) ourPartyFilesSize() (bytes uint64) {
-	for _, f := range s.orphanedFiles() {
-		bytes += f.Size
-	}
-	for _, t := range s.index.filesWithinQuota() {
-		if t.by == s.Party {
-			bytes += t.file.Sealed.Size
-		}
-	}
-	return bytes
 }
 
 // memberTimeout limits a request to another node of our group.
@@ -170,30 +241,26 @@ func (s *Store) SendPiece(ctx context.Context, r *desk.PieceRequest, send func(*
 	return send(&desk.Reply{Piece: &desk.PieceView{Bytes: piece}})
 }
 
-// SendFileList sends an officer the files that statements and drafts refer to, newest first.
-func (s *Store) SendFileList(send func(*desk.Reply) error) error {
-	for _, t := range slices.Backward(s.index.filesWithinQuota()) {
-		held, whole := s.folder.Held(t.fileHash())
-		v := &desk.FileView{Statement: t.statement, From: t.by, Since: t.recordedAt, Name: t.file.Name,
-			Size: t.file.Size, TLP: t.file.TLP,
-			Sealed: t.fileHash(), Total: t.file.Sealed.Size, Held: held, Whole: whole, Draft: len(t.to) == 0}
-		if err := send(&desk.Reply{File: v}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // TotalBytes returns the size of all sealed files on this node.
-func (s *Store) TotalBytes() float64 {
-	c, _ := s.folder.Count() // an unreadable directory counts as empty
-	return float64(c.Bytes)
-}
+func (s *Store) TotalBytes() float64 { return float64(s.folder.Bytes()) }
 
-// Scrub verifies the hash of every file, reading at most rate bytes per second. Damaged files are
-// downloaded again.
+// scrubShares is the number of passes over which the old files are spread. Reading all of them
+// could take days, in which the log would not be checked.
+const scrubShares = 32
+
+// Scrub verifies the hash of every recent file and of a share of the old ones, reading at most rate
+// bytes per second. Damaged files are downloaded again.
 func (s *Store) Scrub(ctx context.Context, rate int64) {
+	s.scrubs++
 	list, err := s.folder.List()
+	if len(list) > 0 {
+		s.refreshCatalog(ctx) // without it, all files count as recent
+	}
+	list = slices.DeleteFunc(list, func(f files.Info) bool {
+		mentions, _ := s.catalog.lookup(f.Name)
+		isOld := len(mentions) > 0 && mentions[len(mentions)-1].At < s.recentSince()
+		return isOld && int64(f.Name[0])%scrubShares != s.scrubs%scrubShares
+	})
 	for _, f := range list {
 		if !timing.Sleep(ctx, time.Duration(float64(f.Size)/float64(rate)*float64(time.Second))) {
 			return

@@ -35,38 +35,49 @@ func TestFilesStayWithinTheQuota(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, hotline.ID{1}.String()+".removed"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.dropRemovedFiles(store.folder.Removed)
+	s.dropFiles(func(t *fileRef) bool { return store.folder.Removed(t.fileHash()) })
 	keeps("removed by an operator", 2, 3)
 	s.replaceDraftsDropOldRefs(nil, 0)
 	keeps("withdrawn", 2)
 	for party, want := range map[hotline.Party]bool{"XA": true, "XB": true, "XC": false} {
-		if got := s.partyMayRead(party, hotline.ID{2}); got != want {
+		if got := s.authorsFor(party, hotline.ID{2}, 0) != nil; got != want {
 			t.Errorf("the file goes to %s: %v", party, got)
 		}
 	}
 }
 
-// Promise: a statement that cannot be remembered closes files to all readers below RED, for as long
-// as it would have counted.
+// Promise: a statement that cannot be remembered closes its file to all readers below RED, and no
+// other file. No peer can use up the room for our own statements.
 func TestForgottenStatementCountsAsRed(t *testing.T) {
 	s := New(Config{Dir: t.TempDir()})
-	often, once := hotline.ID{1}, hotline.ID{2}
+	often, once, late, ours := hotline.ID{1}, hotline.ID{2}, hotline.ID{3}, hotline.ID{4}
 	expect := func(when string, file hotline.ID, want hotline.TLP) {
 		t.Helper()
 		if entries, label := s.Mentions(file); label != want || len(entries) > maxMentionsOfFile {
 			t.Errorf("%s: %d statements and %s, want %s", when, len(entries), label, want)
 		}
 	}
+	byPeer := mention{From: "XB", Label: hotline.TLPClear}
 	for range maxMentionsOfFile + 1 {
-		s.mentions.add(often, mention{recordedAt: 1, label: hotline.TLPClear})
+		s.catalog.add(often, byPeer, false)
 	}
-	s.mentions.add(once, mention{recordedAt: 3, label: hotline.TLPClear})
+	s.catalog.add(once, byPeer, false)
+	expect("before the end of the log", once, hotline.TLPRed)
+	s.catalog.markComplete()
 	expect("named too often", often, hotline.TLPRed)
 	expect("beside that", once, hotline.TLPClear)
-	s.mentions.count = maxMentions
-	s.mentions.add(hotline.ID{3}, mention{recordedAt: 2, label: hotline.TLPClear})
-	expect("in a full index", once, hotline.TLPRed)
-	s.mentions.dropBefore(3)
-	expect("later", once, hotline.TLPClear)
-	expect("forgotten", often, 0)
+	if s.CatalogAlarm() != "" {
+		t.Error("one file fills the catalog")
+	}
+
+	s.catalog.byParty["XB"] = maxMentionsOfPeer
+	s.catalog.add(late, byPeer, false)
+	s.catalog.add(late, mention{From: "XC", Label: hotline.TLPClear}, false)
+	s.catalog.add(ours, mention{From: "XA", Label: hotline.TLPClear}, true)
+	expect("beyond a peer's limit", late, hotline.TLPRed)
+	expect("before that", once, hotline.TLPClear)
+	expect("ours", ours, hotline.TLPClear)
+	if s.CatalogAlarm() == "" {
+		t.Error("the limit is reached in silence")
+	}
 }

@@ -47,7 +47,7 @@ func storesOf(t *testing.T, nodes ...*nodetest.Node) (list []*Store) {
 	for _, n := range nodes {
 		s := New(Config{Dir: t.TempDir(), Rate: hotline.FileRate, Party: "XA", Ledger: n.Store, Group: n.Group, Keys: n.Keys(),
 			Roster: n.Roster, Line: n.Line, Log: nodetest.Log, Now: nodetest.Now, Enabled: func() bool { return true }})
-		n.Answer(func(r *group.Request) *group.Reply { return s.StoreOrReadPiece(r.Piece) })
+		n.Answer(func(r *group.Request) *group.Reply { return s.StoreOrReadPiece(t.Context(), r.Piece) })
 		list = append(list, s)
 	}
 	return list
@@ -97,7 +97,8 @@ func TestUploadNeedsAQuorumAndRoom(t *testing.T) {
 			}
 		}
 		busy := func(*group.Request) *group.Reply { return &group.Reply{Code: hotline.CodeBusy} }
-		s.index.add(&fileRef{by: "XA", file: hotline.File{Sealed: &hotline.SealedFile{Size: hotline.FilesOfOne - 6}}})
+		s.index.add(&fileRef{by: "XA", recordedAt: nodetest.Now(),
+			file: hotline.File{Sealed: &hotline.SealedFile{Size: hotline.FilesOfOne - 6}}})
 		upload(hotline.ID{1}, "bad", 0, hotline.CodeMalformed)
 		nodes[1].Answer(busy)
 		upload(sealedFile("two").name(), "two", 3, "")
@@ -132,7 +133,7 @@ func TestPeersFileReachesEveryNode(t *testing.T) {
 		if !file.isIn(stores[0]) || !file.isIn(stores[1]) || asked.Load() != 1+pieces {
 			t.Errorf("after %d questions: leader %v, follower %v", asked.Load(), file.isIn(stores[0]), file.isIn(stores[1]))
 		}
-		err := stores[1].SendFileList(func(r *desk.Reply) error {
+		err := stores[1].SendFileList(t.Context(), new(desk.FilesRequest), func(r *desk.Reply) error {
 			if r.File.From != "XB" || !r.File.Whole {
 				t.Errorf("listed as %+v", r.File)
 			}
@@ -170,29 +171,6 @@ func TestWhoGetsAPiece(t *testing.T) {
 			ask("XB", "")
 		}
 		ask("XB", hotline.CodeBusy)
-	})
-}
-
-// Promise: a file that no statement names goes after a day, and no other does.
-func TestOnlyOldOrphansAreRemoved(t *testing.T) {
-	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
-		n := w.Alone()
-		s := storesOf(t, n)[0]
-		named, orphan := sealedFile("named"), sealedFile("orphan")
-		for _, f := range []sealedFile{named, orphan} {
-			f.putInto(t, s)
-			nodetest.Must(t, os.Chtimes(filepath.Join(s.Dir, f.name().String()), time.Now(), time.Now()))
-		}
-		alert := receiveAlert(w, n)
-		s.refreshFileIndex(t.Context())
-		n.Receive(named.evidence(w.B, w.A, alert))
-		time.Sleep(23 * time.Hour)
-		for _, stays := range []bool{true, false} {
-			if !s.refreshFileIndex(t.Context()) || !named.isIn(s) || orphan.isIn(s) != stays {
-				t.Errorf("at %v: named %v, orphan %v", time.Now(), named.isIn(s), orphan.isIn(s))
-			}
-			time.Sleep(time.Hour)
-		}
 	})
 }
 

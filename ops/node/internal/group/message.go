@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/replica"
 )
@@ -95,6 +96,8 @@ type Reply struct {
 	Sequences      []hotline.Sequence `cbor:"12,keyasint,omitempty"`
 	Cosigned       []byte             `cbor:"13,keyasint,omitempty"`
 	Piece          []byte             `cbor:"14,keyasint,omitempty"`
+	// Gone is set only in the answer to FilePiece.About.
+	Gone files.Gone `cbor:"16,keyasint,omitempty"`
 	// the node's readiness report, as JSON
 	Report []byte `cbor:"15,keyasint,omitempty"`
 	// the node's addresses of officers, as JSON
@@ -164,6 +167,8 @@ type FilePiece struct {
 	From  uint64     `cbor:"2,keyasint,omitempty"`
 	Size  uint64     `cbor:"3,keyasint,omitempty"` // size of the whole file, in bytes
 	Bytes []byte     `cbor:"4,keyasint,omitempty"`
+	// About asks for the size of the whole file in Reply.Index, or else why it is gone.
+	About bool `cbor:"5,keyasint,omitempty"`
 }
 
 // Keys holds the ids of the group's keys, as one directory lists them.

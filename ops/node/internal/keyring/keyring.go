@@ -210,6 +210,45 @@ func (k *Keyring) IsSealedToLostKey(st *hotline.Statement) bool {
 	return isSealedTo(st, ours...) && !isSealedTo(st, k.Group.IDs(keys.PurposeSealing, false)...)
 }
 
+// SealingKeyOf returns our key to which a statement is sealed, whether this node holds it or not.
+// The ledger forgets old directories. Once it has, any key that is said to be ours may be.
+func (k *Keyring) SealingKeyOf(st *hotline.Statement) (id keys.ID, ok bool) {
+	sealed := st.SealedPart()
+	if sealed == nil {
+		return id, false
+	}
+	readers, _ := seal.Recipients(sealed.Payload) // a malformed payload needs no key
+	held := k.Group.IDs(keys.PurposeSealing, false)
+	for _, r := range readers {
+		if slices.Contains(held, r.Key) {
+			return r.Key, true
+		}
+	}
+
+	list := k.docs.OwnDirectoriesInLedger()
+	knowsAll := len(list) > 0 && list[0].Number == 1
+	for _, r := range readers {
+		listed := slices.ContainsFunc(list, func(d *hotline.SignedDirectory) bool { return d.Sealing.ID() == r.Key })
+		if listed || !knowsAll && r.Party == string(k.docs.Party) {
+			return r.Key, true
+		}
+	}
+	return id, false
+}
+
+// CanOpen reports whether this node holds a sealing key, and can decrypt its file.
+func (k *Keyring) CanOpen(sealing keys.ID) bool {
+	_, err := k.Group.Key(keys.PurposeSealing, sealing)
+	return err == nil
+}
+
+// IsDestroyed reports whether our log has the order to destroy a sealing key, and this node no
+// longer holds it.
+func (k *Keyring) IsDestroyed(sealing keys.ID) bool {
+	d := k.docs.OwnDirectoryInLedger()
+	return d != nil && d.Destroys(sealing) && !slices.Contains(k.Group.IDs(keys.PurposeSealing, false), sealing)
+}
+
 // SearchCacheKey returns the key under which an officer's machine seals its search cache. Every
 // sealing key of this node goes into it, so destroying one also destroys the caches that may hold
 // its bodies.

@@ -60,7 +60,7 @@ func Go(t testing.TB, loop func(context.Context)) (stop func()) {
 	}
 }
 
-// World is a convention of suite 2 between our party XA and its peer XB.
+// World is a convention between our party XA and its peer XB.
 type World struct {
 	A, B    *hotlinetest.Party
 	PeerLog *hotlinetest.Journal
@@ -70,14 +70,17 @@ type World struct {
 	packets *virtual.Packets
 }
 
-// Run runs a test on virtual time.
-func Run(t *testing.T, test func(*testing.T, *World)) {
+// Run runs a test on virtual time, with a convention of suite 2.
+func Run(t *testing.T, test func(*testing.T, *World)) { RunUnder(t, hotline.Suite2, test) }
+
+// RunUnder is like Run, with a convention of another suite.
+func RunUnder(t *testing.T, suite uint64, test func(*testing.T, *World)) {
 	synctest.Test(t, func(t *testing.T) {
 		// A bubble begins in the year 2000, when no key is valid.
 		time.Sleep(time.Until(hotlinetest.Epoch.Std().Add(time.Hour)))
 		w := &World{t: t, A: hotlinetest.NewParty("XA", "1"), B: hotlinetest.NewParty("XB", "1")}
 		draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), w.A, w.B)
-		draft.Suite = hotline.Suite2
+		draft.Suite = suite
 		convention := hotlinetest.Amend(nil, draft, w.A, w.B)
 		w.folder = &ceremony.Documents{Conventions: []*hotline.SignedConvention{convention},
 			Directories: map[hotline.Party][]*hotline.SignedDirectory{"XA": {w.A.Directory(1)}, "XB": {w.B.Directory(1)}}}
