@@ -319,6 +319,9 @@ func TestFindings(t *testing.T) {
 			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.CannotSign}}
 		}, "broken line-down, broken cannot-sign", ""},
 		{"follower's line", func(f *ready.Facts) { f.Nodes[1].Lines = down }, "degraded line-down", "XA-2 has no line to XB"},
+		{"a limit for files on some nodes", func(f *ready.Facts) { // the third is too old to say
+			f.Nodes[0].FileLimit, f.Nodes[1].FileLimit = new(hotline.FileMemory), new(time.Duration(0))
+		}, "degraded file-limit-differs", "XA-1 deletes them after 90 days"},
 		{"heartbeat on some nodes", func(f *ready.Facts) { // the third is too old to say
 			f.Nodes[0].Heartbeat, f.Nodes[1].Heartbeat = new(true), new(false)
 		}, "degraded heartbeat-missing", "configured on XA-2:"},

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/testnet/quick"
 	"example.org/hotline/testnet/world"
 )
@@ -93,6 +94,79 @@ func TestFileArrivesOverACutLine(t *testing.T) {
 		w.Must(err)
 		if arrived, err := io.ReadAll(opened); err != nil || !bytes.Equal(arrived, plain) {
 			t.Fatalf("%d bytes arrived, %v", len(arrived), err)
+		}
+	})
+}
+
+// Promise: years later, an officer saves a file from a node that has lost its copy and got it back.
+// The peer no longer gets it. Once the party's limit has passed, the officer is told so.
+func TestOldFileOpensAtTheDesk(t *testing.T) {
+	quick.Omit(t, "runs three daemons")
+	t.Parallel()
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		w := newNetwork(t, dir, 1, virtualTerms(), hotline.Suite2, false, 2, 1)
+		defer w.Close()
+		a, b := w.parties[0], w.parties[1]
+		forAll := func(do func(*party, *world.Seat)) {
+			for _, p := range w.parties {
+				for _, s := range p.Seats {
+					do(p, s)
+				}
+			}
+		}
+		forAll((*party).Start)
+		time.Sleep(world.Wary)
+		plain := []byte("what the sensor saw")
+		key, err := seal.NewFileKey()
+		w.Must(err)
+		var sealed bytes.Buffer
+		w.Must(seal.SealFile(&sealed, bytes.NewReader(plain), key))
+		name := &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}
+		a.upload(name, sealed.Bytes())
+		a.nameFile(&hotline.File{Name: "sensor.log", Hash: sha256.Sum256(plain), Size: uint64(len(plain)),
+			TLP: hotline.TLPRed, Sealed: name}, b.Code)
+		b.await(func(f *desk.FileView) bool { return f.Whole })
+
+		forAll(func(p *party, s *world.Seat) { p.Stop(s, false) })
+		time.Sleep(3 * 365 * 24 * time.Hour)
+		repaired := filepath.Join(a.Seats[1].Config.Data, "files")
+		w.Must(os.RemoveAll(repaired))
+		for _, s := range a.Seats {
+			a.Start(s)
+		}
+		time.Sleep(3 * time.Minute)
+		if copied, err := os.ReadFile(filepath.Join(repaired, name.Hash.String())); !bytes.Equal(copied, sealed.Bytes()) {
+			t.Fatalf("the repaired node has %d bytes: %v", len(copied), err)
+		}
+		a.refuses(b.Code, name, hotline.CodeNotFound)
+
+		session, err := a.OpenDesk("L1")
+		w.Must(err)
+		defer session.Close()
+		list, err := session.Connection().AllFiles(t.Context())
+		if len(list) != 1 || err != nil {
+			t.Fatalf("listed: %+v, %v", list, err)
+		}
+		id := list[0].Statement.String()
+		saved, err := session.Courier().SaveFile(t.Context(), id, t.TempDir())
+		w.Must(err)
+		if got, err := os.ReadFile(saved.Path); !bytes.Equal(got, plain) {
+			t.Errorf("saved: %q, %v", got, err)
+		}
+
+		for _, s := range a.Seats {
+			a.Stop(s, false)
+			s.Config.DeleteFilesAfter.Duration = 365 * 24 * time.Hour
+			w.Must(os.RemoveAll(filepath.Join(s.Config.Data, "files", "clock"))) // or the step takes days to count
+			a.Start(s)
+		}
+		time.Sleep(3 * time.Minute)
+		_, saving := session.Courier().SaveFile(t.Context(), id, t.TempDir())
+		for _, err := range []error{saving, session.Courier().AwaitFile(t.Context(), id)} {
+			if reason, _ := fault.ReasonAndID(err); reason != "file-gone-expired" {
+				t.Errorf("after the limit: %v", err)
+			}
 		}
 	})
 }

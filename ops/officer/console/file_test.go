@@ -10,7 +10,9 @@ import (
 
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -43,6 +45,17 @@ func TestFileOfEvidenceIsADownload(t *testing.T) {
 	place := "/statement/hotline/" + st.ID.String()
 	if s := b.Browser.Get(place).Has("3.0 MiB", "20.0 MiB"); strings.Contains(s.Text, "/file/") {
 		t.Error("a part of a file is offered")
+	}
+	for _, why := range []files.Gone{files.Removed, files.Expired, files.Yielded, files.NeverArrived, files.Missing} {
+		b.Group.Alter(func(_ *desk.Request, r *desk.Reply) {
+			if r.File != nil {
+				r.File.Gone = why
+			}
+		})
+		text := codebook.Open(codebook.English).Text(codebook.Key("failure.file-gone-" + string(why)))
+		if s := b.Browser.Get(place).Has(text); strings.Contains(s.Text, "/file/") {
+			t.Errorf("a file that is %s is offered", why)
+		}
 	}
 	b.Group.Ask(&desk.Request{Keep: &desk.KeepRequest{Name: f.Sealed.Hash, Size: f.Sealed.Size, Piece: sealed.Bytes()}})
 	decayed := true // until a request asks the node to verify its copy

@@ -147,6 +147,7 @@ func TestEveryRuleHasItsMessage(t *testing.T) {
 		{func(c *Config) { c.Group.Heartbeat.Duration = time.Millisecond }, "group.heartbeat: 1ms is out of bounds: choose 50ms to 10s"},
 		{func(c *Config) { c.Group.Election.Duration = 399 * time.Millisecond }, "group.election: 399ms is shorter than heartbeat (400ms)"},
 		{func(c *Config) { c.Group.Election.Duration = time.Minute }, "group.election: 1m0s is out of bounds"},
+		{func(c *Config) { c.DeleteFilesAfter.Duration = 89 * 24 * time.Hour }, `delete_files_after: 2136h0m0s is not from 90 to`},
 		{func(c *Config) { c.Backups = "off" }, `backups: "off" is not known: write "elsewhere", or leave the key out`},
 		{func(c *Config) { c.Group.DiskWait.Duration = 0 }, "group.disk_wait: 0s is out of bounds: choose 1s to 5m"},
 		{func(c *Config) { c.Group.SnapshotEvery = 15 }, "group.snapshot_every: 15 is out of bounds"},

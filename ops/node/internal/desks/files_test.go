@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/node/internal/filestore"
+	"example.org/hotline/ops/node/internal/group"
 	"example.org/hotline/ops/node/internal/nodetest"
 )
 
@@ -23,8 +25,10 @@ func TestReaderGetsOnlyFilesWithinItsCeiling(t *testing.T) {
 	nodetest.Run(t, func(t *testing.T, w *nodetest.World) {
 		n := w.Group(1)[0]
 		a := newAnswering(t, w, n)
+		var ahead atomic.Int64
 		a.Files = filestore.New(filestore.Config{Dir: t.TempDir(), Party: "XA", Ledger: n.Store, Group: n.Group,
-			Keys: a.Reader.Keys, Roster: n.Roster, Line: n.Line, Log: nodetest.Log, Now: nodetest.Now,
+			Keys: a.Reader.Keys, Roster: n.Roster, Line: n.Line, Log: nodetest.Log,
+			Now:     func() hotline.Time { return nodetest.Now() + hotline.Time(ahead.Load()) },
 			Enabled: func() bool { return true }})
 		evidence := func(by *hotlinetest.Party, content string, label, ofFile hotline.TLP) *hotline.Statement {
 			name := hotline.ID(sha256.Sum256([]byte(content)))
@@ -45,14 +49,16 @@ func TestReaderGetsOnlyFilesWithinItsCeiling(t *testing.T) {
 					continue
 				}
 				who := desk.Officer{Name: "XA-P1", Roles: []hotline.Role{role}}
-				list := a.ask(who, &desk.Request{Files: &desk.FilesRequest{}}, "")
+				list := a.ask(who, &desk.Request{Files: &desk.FilesRequest{All: ahead.Load() != 0}}, "")
 				unknown := a.ask(who, &desk.Request{Piece: &desk.PieceRequest{Name: hotline.ID{9}}}, "")
 				for content, label := range labels {
 					want := label >= role.Ceiling()
-					piece := a.ask(who, &desk.Request{Piece: &desk.PieceRequest{Name: sha256.Sum256([]byte(content))}}, "")
+					name := hotline.ID(sha256.Sum256([]byte(content)))
+					piece := a.ask(who, &desk.Request{Piece: &desk.PieceRequest{Name: name}}, "")
 					listed := slices.ContainsFunc(list, func(r *desk.Reply) bool { return r.File.Name == content })
 					got := string(piece[0].Piece.Bytes) == content
-					if listed != want || got != want || !want && !reflect.DeepEqual(piece, unknown) {
+					alone := a.ask(who, &desk.Request{Files: &desk.FilesRequest{Sealed: &name}}, "")
+					if listed != want || (len(alone) == 1) != want || got != want || !want && !reflect.DeepEqual(piece, unknown) {
 						t.Errorf("%s, %q: listed %t, given %t; want %t", role, content, listed, got, want)
 					}
 				}
@@ -96,5 +102,10 @@ func TestReaderGetsOnlyFilesWithinItsCeiling(t *testing.T) {
 		if list := a.ask(liaison, &desk.Request{Files: &desk.FilesRequest{}}, ""); len(list) != len(labels)-1 {
 			t.Errorf("an officer finds %d files, and statements and drafts name %d", len(list), len(labels)-1)
 		}
+
+		// The same holds for old files, and an old statement still counts against a new one.
+		ahead.Store(int64(group.Millis(2 * hotline.FileMemory)))
+		n.Receive(evidence(w.B, "statement "+hotline.TLPRed.String(), widest, widest))
+		check()
 	})
 }

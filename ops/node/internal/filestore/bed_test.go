@@ -106,7 +106,7 @@ func (m *member) AskNode(ctx context.Context, name string, r *group.Request) *gr
 
 func (m *member) CheckClock(context.Context) (bool, []string) { return true, nil }
 
-// CatchUp is that of the group. It hides the store's.
+// CatchUp is that of the group, and hides that of the store.
 func (m *member) CatchUp(context.Context) error {
 	if m.lags {
 		return errLogUnread
@@ -139,13 +139,28 @@ func (b *bed) log(st *hotline.Statement) *hotline.Statement {
 	b.t.Helper()
 	time.Sleep(time.Second)
 	if st.Header.From == "XA" {
-		b.node.Submit(st)
+		b.send(st)
 		b.node.Receive(b.B.Acknowledgement(nodetest.Now(), st))
 	} else {
 		b.node.Receive(st)
-		b.node.Submit(b.A.Acknowledgement(nodetest.Now(), st))
+		b.send(b.A.Acknowledgement(nodetest.Now(), st))
 	}
 	return st
+}
+
+// send commits a statement of ours with XB's receipt, without which its case would stay open.
+func (b *bed) send(st *hotline.Statement) {
+	b.t.Helper()
+	entry := b.node.Submit(st)
+	leaf, err := b.node.Store.Leaf(entry)
+	nodetest.Must(b.t, err)
+	sent := leaf.Content.(*hotline.Sent)
+	tender, err := hotline.SignReceipt(hotline.Claims{Party: "XA", Generation: 1, Index: entry, Statement: st.ID,
+		Time: leaf.Entry.Time, Voters: sent.Voters}, b.A.Convention.ID, leaf.Root, leaf.Path, b.A.Log)
+	nodetest.Must(b.t, err)
+	receipt := b.PeerLog.Receive(&hotlinetest.Delivery{Statement: st, Tender: tender,
+		Sender: hotline.MustMarshal(hotline.SenderEntryOf(leaf.Entry, sent))}, nodetest.Now())
+	b.node.Commit(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
 }
 
 func (b *bed) header(by *hotlinetest.Party, kind hotline.Kind, options ...hotlinetest.Option) hotline.Header {

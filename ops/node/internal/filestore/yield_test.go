@@ -131,7 +131,7 @@ func playYielding(t *testing.T, b *bed, random *rand.Rand) {
 		first := slices.IndexFunc(old, func(n note) bool { return n.turn == least })
 		gone := slices.IndexFunc(old, func(n note) bool { return !n.file.isIn(m.Store) })
 		if gone < 0 || old[gone].turn != least || least < 2 && gone != first {
-			t.Fatalf("file %d has yielded, want %d of %v", gone, first, old)
+			t.Fatalf("of %d files, number %d has yielded; the oldest with turn %d is %d", len(old), gone, least, first)
 		}
 		old = slices.Delete(old, gone, gone+1)
 		if random.IntN(4) == 0 {
