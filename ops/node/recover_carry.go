@@ -189,25 +189,32 @@ func (r *recoverer) suspensionsIn(sources []*source, under ...*hotline.SignedDir
 	return list
 }
 
-// carryFiles gives a new data directory the attached files of the last source that has any. The
-// files of our own officers may exist nowhere else.
+// carryFiles gives a new data directory the attached files of all sources. Old files, and those of
+// our own officers, may exist nowhere else, and each node may have kept others.
 func carryFiles(data string, sources []*source) error {
+	to := fileDir(&config.Config{Data: data})
+	carried := map[string]bool{}
 	for _, s := range slices.Backward(sources) {
 		from := fileDir(&config.Config{Data: s.dir})
 		list, _ := os.ReadDir(from) // most sources have none
 		if !s.isData || s.fault != nil || len(list) == 0 {
 			continue
 		}
-		to := fileDir(&config.Config{Data: data})
 		if err := keys.MkdirAll(to, 0o700); err != nil {
 			return err
 		}
 		for _, e := range list {
+			if carried[e.Name()] {
+				continue
+			}
+			carried[e.Name()] = true
 			if err := linkOrCopy(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())); err != nil {
 				return err
 			}
 		}
-		return keys.SyncDir(to)
+		if err := keys.SyncDir(to); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -47,7 +47,7 @@ func (x *Searcher) readLists(ctx context.Context, s *Session) {
 			continue
 		}
 		sources, ok, err := s.Courier().ListSources(ctx, r.ID)
-		if err != nil && !query.IsFileGoneForGood(err) {
+		if err != nil && !(isOld && query.IsNotOnOurNodes(err)) { // an old list will not come
 			continue
 		}
 		if settled++; !ok {

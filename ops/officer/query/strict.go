@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -70,14 +69,9 @@ func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) (hasAl
 		found := glean.File(ctx, content, left)
 		list[i].InFile = found.Words
 		read[q.From] += max(found.Size, int(e.File.Size))
-		hasAll = hasAll && !found.Partial && (err == nil || isNotOnOurNodes(err))
+		hasAll = hasAll && !found.Partial && (err == nil || IsNotOnOurNodes(err))
 	}
 	return hasAll
-}
-
-func isNotOnOurNodes(err error) bool {
-	reason, _ := fault.ReasonAndID(err)
-	return reason == "file-waits" || strings.HasPrefix(reason, "file-gone-")
 }
 
 func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request,

@@ -168,7 +168,7 @@ func (p *Formatter) incidentName(f *hotline.Facts) string {
 // is incomplete, or why it is gone.
 func (p *Formatter) FormatDownloadProgress(download *desk.FileView) string {
 	if download.Gone != "" {
-		return p.Text("failure.file-gone-" + string(download.Gone.Or(files.Missing)))
+		return p.Text("failure.file-gone-" + codebook.Key(download.Gone.Or(files.Missing)))
 	}
 	if download.Whole {
 		return prose.Bytes(download.Size)

@@ -60,13 +60,20 @@ type caseVersion struct {
 	statements, duties int
 }
 
-// judgeCases fills the cache of verdicts.
+// judgeCases ranks the files, which also fills the cache of verdicts.
 func (s *Store) judgeCases(ctx context.Context, old []oldFile) {
+	var failed error
 	for i := range old {
-		if err := s.rankFile(ctx, &old[i]); err != nil && ctx.Err() == nil {
-			s.Log.Warn("the case of an old sealed file cannot be read", "file", old[i].Name, "why", err)
+		if ctx.Err() != nil {
+			return
+		}
+		if err := s.rankFile(ctx, &old[i]); err != nil {
+			failed = err
 			old[i].rank = unconfirmed
 		}
+	}
+	if failed != nil {
+		s.Log.Warn("the case of an old sealed file cannot be read", "why", failed)
 	}
 }
 

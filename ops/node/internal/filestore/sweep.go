@@ -125,6 +125,8 @@ func (s *Store) removeUnwanted(a *ages, list []files.Info, gone map[hotline.ID]f
 			s.Log.Info("a sealed file is deleted: it is older than delete_files_after", "file", f.Name)
 			gone[f.Name] = files.Expired
 			err = s.folder.Discard(&f, files.Expired)
+		case !recent && a.isOld(mentions) && s.isLeftover(&f):
+			err = s.folder.Remove(&f)
 		case !recent && a.isOld(mentions):
 			used.old += f.Size
 			kept = append(kept, f)
@@ -141,6 +143,15 @@ func (s *Store) removeUnwanted(a *ages, list []files.Info, gone map[hotline.ID]f
 	s.sweeper.orphans = orphans
 	s.usage.Store(&used)
 	return kept
+}
+
+// isLeftover reports whether f is a damaged or partial copy of a file that is whole too.
+func (s *Store) isLeftover(f *files.Info) bool {
+	if f.IsWhole() {
+		return false
+	}
+	_, whole := s.folder.Held(f.Name)
+	return whole
 }
 
 // withSize leaves out the statements that give a file another size, unless all do.
