@@ -184,6 +184,23 @@ page = [{name = "push", kind = "http", preset = "ntfy", url = "http://127.0.0.1:
 	}
 }
 
+// Promise: a limit on the age of files needs no restart.
+func TestReloadTakesTheLimitForFiles(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "hotlined.toml")
+	const settings = "party = 'XA'\nnode = 'XA-1'\ndocuments = 'documents'\nkeys.dir = 'keys'\n"
+	writeFile(t, path, settings)
+	w := watchFile(t, path)
+	writeFile(t, path, settings+"delete_files_after = '730 days'\n")
+	var limit time.Duration
+	r, err := w.reload(func(c *config.Config) error {
+		limit = c.DeleteFilesAfter.Duration
+		return nil
+	})
+	if err != nil || len(r.Restart) > 0 || w.changed() || limit != 730*24*time.Hour {
+		t.Errorf("the limit is %v: %+v, %v", limit, r, err)
+	}
+}
+
 // Promise: a reload and the readiness check both name a credential's file that is gone, because the
 // next start would fail. The file of another node changes nothing.
 func TestReloadNoticesLostAndForeignFiles(t *testing.T) {

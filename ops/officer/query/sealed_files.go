@@ -52,7 +52,7 @@ func IsNotOnOurNodes(err error) bool {
 
 // FileGone returns the failure that tells an officer why a file will not come.
 func FileGone(why files.Gone) error {
-	const hint = "ask the file's author to send it again, or a technician for a backup"
+	const hint = "hotline send text --to PARTY asks another party for the file; a backup may have it too"
 	switch why {
 	case files.Removed:
 		return fault.Say(hotline.CodeNotFound, hint, "file-gone-removed")
