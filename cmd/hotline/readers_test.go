@@ -64,6 +64,23 @@ func TestRefusalEndsTheWaitForAFile(t *testing.T) {
 	}
 }
 
+// Promise: a desk asks a node of 0.13, which knows only the plain list of files, for that.
+func TestFilesOfAnOlderNode(t *testing.T) {
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if err := hotline.Unmarshal(hotline.MustMarshal(req.Files), new(struct{}), hotline.MaxDeskMessage); err != nil {
+			return err
+		}
+		return send(&desk.Reply{File: &desk.FileView{Sealed: hotline.ID{1}, Whole: true}})
+	}))
+	one, err := s.Connection().File(t.Context(), hotline.ID{1})
+	if one == nil || err != nil {
+		t.Errorf("one file: %v, %v", one, err)
+	}
+	if all, err := s.Connection().AllFiles(t.Context()); len(all) != 1 || err != nil {
+		t.Errorf("all files: %v, %v", all, err)
+	}
+}
+
 // Promise: a reader is refused a file whose label is stricter than that of its statement, also if
 // it waits.
 func TestReaderIsRefusedAStricterFile(t *testing.T) {

@@ -212,7 +212,8 @@ func (f *Folder) Survey() (list []Info, gone map[hotline.ID]Gone, err error) {
 		if why := Gone(strings.TrimPrefix(ending, ".")); why.IsKnown() {
 			gone[name] = gone[name].Or(why)
 		} else if about, err := e.Info(); err == nil {
-			list = append(list, Info{name, uint64(about.Size()), about.ModTime(), filepath.Join(f.dir, e.Name()), ending})
+			path := filepath.Join(f.dir, e.Name())
+			list = append(list, Info{name, uint64(about.Size()), about.ModTime(), path, ending})
 			total.Add(uint64(about.Size()))
 		}
 	}

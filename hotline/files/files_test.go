@@ -65,7 +65,8 @@ func TestOperatorRemovesAFile(t *testing.T) {
 	if _, err := f.Add(name, 8, 0, content); err != nil || f.Removed(name) {
 		t.Fatal(err)
 	}
-	if err := errors.Join(os.Remove(f.filePath(name)), os.WriteFile(f.filePath(name)+".removed", nil, 0o600)); err != nil {
+	path := f.filePath(name)
+	if err := errors.Join(os.Remove(path), os.WriteFile(path+".removed", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if list, err := f.List(); !f.Removed(name) || len(list) != 0 || err != nil {

@@ -136,7 +136,8 @@ func TestOldFileOpensAtTheDesk(t *testing.T) {
 			a.Start(s)
 		}
 		time.Sleep(3 * time.Minute)
-		if copied, err := os.ReadFile(filepath.Join(repaired, name.Hash.String())); !bytes.Equal(copied, sealed.Bytes()) {
+		copied, err := os.ReadFile(filepath.Join(repaired, name.Hash.String()))
+		if !bytes.Equal(copied, sealed.Bytes()) {
 			t.Fatalf("the repaired node has %d bytes: %v", len(copied), err)
 		}
 		a.refuses(b.Code, name, hotline.CodeNotFound)

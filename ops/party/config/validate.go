@@ -82,8 +82,8 @@ var rules = []rule{
 	{"delete_files_after", func(c *Config) string {
 		const day = 24 * time.Hour
 		if age := c.DeleteFilesAfter.Duration; age != 0 && (age < hotline.FileMemory || age > 36500*day) {
-			return fmt.Sprintf(`%v is not from %d to 36500 days: write it like "730d", or leave the key out to keep files`,
-				age, hotline.FileMemory/day)
+			return fmt.Sprintf(`%v is not from %d to 36500 days: write it like "730d", or leave the key out `+
+				"to keep files", age, hotline.FileMemory/day)
 		}
 		return ""
 	}},

@@ -33,7 +33,7 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 			"hotline envelope read DIR/files gives them to the group.",
 		Args: cobra.ExactArgs(1),
 	}
-	files := cmd.Flags().Bool("files", false, "the files that follow evidence too, also the old ones; with --previous it fetches only new ones")
+	files := cmd.Flags().Bool("files", false, "the files that follow evidence too, also the old ones")
 	previous := addPreviousFlag(cmd)
 	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
 		b, err := fetchBackup(ctx, s, args[0], previous)

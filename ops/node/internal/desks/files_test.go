@@ -58,7 +58,8 @@ func TestReaderGetsOnlyFilesWithinItsCeiling(t *testing.T) {
 					listed := slices.ContainsFunc(list, func(r *desk.Reply) bool { return r.File.Name == content })
 					got := string(piece[0].Piece.Bytes) == content
 					alone := a.ask(who, &desk.Request{Files: &desk.FilesRequest{Sealed: &name}}, "")
-					if listed != want || (len(alone) == 1) != want || got != want || !want && !reflect.DeepEqual(piece, unknown) {
+					if listed != want || (len(alone) == 1) != want || got != want ||
+						!want && !reflect.DeepEqual(piece, unknown) {
 						t.Errorf("%s, %q: listed %t, given %t; want %t", role, content, listed, got, want)
 					}
 				}

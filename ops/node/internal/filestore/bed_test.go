@@ -165,7 +165,8 @@ func (b *bed) send(st *hotline.Statement) {
 
 func (b *bed) header(by *hotlinetest.Party, kind hotline.Kind, options ...hotlinetest.Option) hotline.Header {
 	to := map[hotline.Party]hotline.Party{"XA": "XB", "XB": "XA"}[by.Code]
-	return by.Header(kind, nodetest.Now(), append(options, hotlinetest.To(to), hotlinetest.Precedence(hotline.Routine))...)
+	options = append(options, hotlinetest.To(to), hotlinetest.Precedence(hotline.Routine))
+	return by.Header(kind, nodetest.Now(), options...)
 }
 
 // askToStop opens a case in which a party is attacked.
@@ -214,7 +215,8 @@ func (m *member) list(r desk.FilesRequest) (list []desk.FileView) {
 func (m *member) tells(f sealedFile, want files.Gone) {
 	m.bed.t.Helper()
 	var got []byte
-	nodetest.Must(m.bed.t, m.SendPiece(m.bed.t.Context(), &desk.PieceRequest{Name: f.name()}, func(r *desk.Reply) error {
+	request := &desk.PieceRequest{Name: f.name()}
+	nodetest.Must(m.bed.t, m.SendPiece(m.bed.t.Context(), request, func(r *desk.Reply) error {
 		got = r.Piece.Bytes
 		return nil
 	}))

@@ -188,7 +188,7 @@ func (c *catalog) markComplete() {
 	c.complete = true
 }
 
-// save writes the catalog after its SHA-256. The caller must keep others from changing it meanwhile.
+// save writes the catalog after its SHA-256. Nobody may change it meanwhile.
 func (c *catalog) save(path string) error {
 	raw, err := cbor.Marshal(c.catalogData)
 	if err != nil {

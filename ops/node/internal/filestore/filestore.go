@@ -10,8 +10,8 @@
 //
 //   - The catalog lists the statements of the whole log that name files. It is saved, and is loaded
 //     only when it is needed (catalog.go, scan.go).
-//   - An hourly sweep deletes orphans and what the party's limit demands (sweep.go), and copies what
-//     this node lacks from the others (copy.go). It does not trust a clock that has jumped (age.go).
+//   - An hourly sweep deletes orphans and what the party's limit demands (sweep.go), and copies
+//     what this node lacks from the others (copy.go). It distrusts a jump of the clock (age.go).
 //   - Old files yield to new ones (yield.go), in the order of their cases (cases.go). Each node
 //     decides that for its own disk, and leaves a tombstone, so that the file does not come back.
 package filestore

@@ -172,7 +172,8 @@ func TestNewNodeLearnsOfARemoval(t *testing.T) {
 		asked := b.asked.Load()
 		time.Sleep(10 * time.Minute)
 		if !second.folder.Removed(f.name()) || b.asked.Load() != asked {
-			t.Errorf("it knows of the removal: %t; further requests: %d", second.folder.Removed(f.name()), b.asked.Load()-asked)
+			t.Errorf("it knows of the removal: %t; further requests: %d", second.folder.Removed(f.name()),
+				b.asked.Load()-asked)
 		}
 	})
 }
@@ -208,11 +209,9 @@ func TestOnlyOrphansAreRemoved(t *testing.T) {
 		m := b.join("XA-1")
 		kept := b.attach(b.B, b.askToStop(b.B))
 		b.pass(200 * day)
-		in := b.askToStop(b.A)
 		drafted, orphan := b.newFile(), b.newFile()
 		drafted.putInto(t, m.Store)
 		orphan.putInto(t, m.Store)
-		b.commitDraft(drafted.evidence(b.A, b.B, in))
 		expect := func(when string, orphanStays bool) {
 			t.Helper()
 			if !kept.isIn(m.Store) || !drafted.isIn(m.Store) || orphan.isIn(m.Store) != orphanStays {
@@ -244,6 +243,7 @@ func TestOnlyOrphansAreRemoved(t *testing.T) {
 		wait(2 * day)
 		expect("without the key", true)
 
+		b.commitDraft(drafted.evidence(b.A, b.B, b.askToStop(b.A)))
 		m.start(m.Dir, b.keys)
 		m.sweeps()
 		m.tells(kept, "")
@@ -310,7 +310,8 @@ func TestClockJumpDeletesNothing(t *testing.T) {
 			time.Sleep(12 * time.Hour)
 			m.sweeps()
 			if err := m.upload(b.newFile()); err == nil || !f.isIn(m.Store) || !orphan.isIn(m.Store) {
-				t.Fatalf("a new file: %v; the named one stays: %t; the orphan: %t", err, f.isIn(m.Store), orphan.isIn(m.Store))
+				t.Fatalf("a new file: %v; the named one stays: %t; the orphan: %t", err, f.isIn(m.Store),
+					orphan.isIn(m.Store))
 			}
 			m.restart()
 		}

@@ -50,7 +50,7 @@ type oldFile struct {
 }
 
 // addPiece stores a piece of a file, for which old files yield if necessary.
-func (s *Store) addPiece(ctx context.Context, name hotline.ID, size, offset uint64, piece []byte) (held uint64, _ error) {
+func (s *Store) addPiece(ctx context.Context, name hotline.ID, size, offset uint64, piece []byte) (uint64, error) {
 	if err := s.makeRoom(ctx, name, size, offset, uint64(len(piece))); err != nil {
 		return 0, err
 	}
