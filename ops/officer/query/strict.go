@@ -69,14 +69,9 @@ func (s *Log) readStrictFiles(ctx context.Context, list []history.Quoted) (hasAl
 		found := glean.File(ctx, content, left)
 		list[i].InFile = found.Words
 		read[q.From] += max(found.Size, int(e.File.Size))
-		hasAll = hasAll && !found.Partial && (err == nil || isStillOnItsWay(err))
+		hasAll = hasAll && !found.Partial && (err == nil || IsNotOnOurNodes(err))
 	}
 	return hasAll
-}
-
-func isStillOnItsWay(err error) bool {
-	reason, _ := fault.ReasonAndID(err)
-	return reason == "file-waits"
 }
 
 func (s *Log) openNewestOfEachParty(ctx context.Context, r *desk.Request,
