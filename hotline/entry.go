@@ -188,6 +188,9 @@ func (d Duty) Owned() bool {
 	return d <= DutyRatify || d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult
 }
 
+// ClimbsLadder reports whether the party's ladder gives the duty its clocks.
+func (d Duty) ClimbsLadder() bool { return d.Owned() || d.Provisional() }
+
 // FulfilledBy returns the kind of statement that our officers write to do the duty, or 0. An
 // acknowledgement needs no writing.
 func (d Duty) FulfilledBy() Kind { return fulfillingKinds[d] }

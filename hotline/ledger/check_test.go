@@ -56,9 +56,11 @@ func (w *world) check() {
 func (w *world) checkCases(m *member) {
 	w.t.Helper()
 	for _, id := range m.cases() {
-		if _, err := m.project(m.shownOf(id, nil), &ledger.Part{Case: &id}); err != nil {
+		duties, err := m.dutiesOfPart(m.shownOf(id, nil), &ledger.Part{Case: &id})
+		if err != nil {
 			w.t.Errorf("%s, case %s: replay: %v", m.Code, id, err)
 		}
+		w.checkCaseWithoutRota(m, id, duties)
 		for _, with := range w.order {
 			if with == m.Code {
 				continue
@@ -66,6 +68,11 @@ func (w *world) checkCases(m *member) {
 			part := &ledger.Part{Case: &id, Parties: map[hotline.Party]bool{m.Code: true, with: true}}
 			if _, err := m.project(m.shownOf(id, m.shown(with)), part); err != nil {
 				w.t.Errorf("%s, case %s as shown to %s: replay: %v", m.Code, id, with, err)
+			}
+			part.WithoutRota = true
+			_, err := m.project(withoutRota(m.shownOf(id, m.shown(with))), part)
+			if d, ok := errors.AsType[*ledger.Difference](err); err != nil && !(ok && d.Uncertain) {
+				w.t.Errorf("%s, case %s as shown to %s without the rota: replay: %v", m.Code, id, with, err)
 			}
 		}
 	}
@@ -140,6 +147,11 @@ func (m *member) replay(shows func(*hotline.Scope) bool, only ...hotline.Party) 
 
 // project is replay for any part.
 func (m *member) project(shows func(*hotline.Entry, any) bool, part *ledger.Part) (*ledger.Replay, error) {
+	return m.projectAndWatch(shows, part, func(*ledger.Replay) {})
+}
+
+func (m *member) projectAndWatch(shows func(*hotline.Entry, any) bool, part *ledger.Part,
+	afterEntry func(*ledger.Replay)) (*ledger.Replay, error) {
 	r := ledger.NewReplay(part)
 	verify := func(c *ledger.Command) error { return r.State().Verify(c, ledger.OwnFrom(m.entry)) }
 	if part != nil && part.Case != nil {
@@ -164,6 +176,7 @@ func (m *member) project(shows func(*hotline.Entry, any) bool, part *ledger.Part
 		if err := r.Next(uint64(i), raw, verify); err != nil {
 			return r, err
 		}
+		afterEntry(r)
 	}
 	return r, r.End()
 }

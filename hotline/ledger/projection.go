@@ -28,12 +28,14 @@ import (
 // its case rests on such a guess. A missing clock of a duty towards a visible party never is,
 // because no hidden entry opens or ends that duty.
 
-// Part selects the visible part of a log. Common entries are always visible.
+// Part selects the visible part of a log. Common entries are visible, except those of the rota.
 type Part struct {
 	// show entries that concern these parties, which include the log's owner; nil: all
 	Parties map[hotline.Party]bool
 	// show only this case's entries; nil: all cases and lines
 	Case *hotline.CaseID
+	// with Case: hide ladders, handovers of the desk, pages, and the rungs that are no deadline
+	WithoutRota bool
 }
 
 // filtersByParty reports whether entries of other parties are hidden.

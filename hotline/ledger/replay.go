@@ -95,6 +95,9 @@ func (r *Replay) Feed(index uint64, e *hotline.Entry, content any, verify func(*
 	if err := r.inEveryAlternative(func(r *Replay) error { return r.beginEntry(index, e) }); err != nil {
 		return err
 	}
+	if err := r.doubtHiddenRungs(index, e); err != nil {
+		return err
+	}
 	r.addAlternatives(e.Time)
 	if len(r.alternatives) > 0 {
 		verify = verifyOnce(verify)
@@ -220,6 +223,9 @@ func (r *Replay) matchNextEntry(index uint64, e *hotline.Entry, found any) error
 	r.pending = r.pending[1:]
 	if r.s.part.filtersByParty() {
 		content = copyClockNumber(&want, content, e)
+	}
+	if r.s.part.hidesRota() {
+		content = copyRung(content, found)
 	}
 	d := &Difference{Index: index, Bookkeeping: isBookkeeping(e.Type) || isBookkeeping(want.Type)}
 	switch {

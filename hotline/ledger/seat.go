@@ -59,7 +59,12 @@ func (s *State) Channels(officer string) []string {
 }
 
 // ladderForDuty returns the ladder that a duty escalates along.
-func (s *State) ladderForDuty(d *Duty) *hotline.Ladder { return s.LadderOf(s.responsibleSeat(d)) }
+func (s *State) ladderForDuty(d *Duty) *hotline.Ladder {
+	if s.part.hidesRota() {
+		return unknownLadder
+	}
+	return s.LadderOf(s.responsibleSeat(d))
+}
 
 // responsibleSeat returns the seat that owes a duty, or else the seat that has the case; 0: the
 // party as a whole.
