@@ -283,9 +283,13 @@ func newRecoverExportCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.PrintJSONOrTextf(map[string]any{"dir": args[1], "size": c.Size, "root": words.JSONValue(c.Root)},
-				"%s holds %d entries of %s, root %s\n", args[1], c.Size, c.Origin,
-				hotline.ID(c.Root).Short())
+			told := map[string]any{"dir": args[1], "size": c.Size, "root": words.JSONValue(c.Root)}
+			shown, err := technician.DescribeWhatExportShows(args[1], told)
+			if err != nil {
+				return err
+			}
+			return a.PrintJSONOrTextf(told, "%s holds %d entries of %s, root %s\n%s", args[1], c.Size, c.Origin,
+				hotline.ID(c.Root).Short(), shown)
 		},
 	}
 }

@@ -69,15 +69,12 @@ func newExportCmd(a *cli.App) *cobra.Command {
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err
 		}
-		rotaUntil, err := export.RotaUntil(args[0])
-		if err != nil {
-			return err
-		}
 		told := map[string]any{"dir": args[0], "size": c.Size, "root": words.JSONValue(c.Root),
 			"pair": pair, "case": inCase, "cosigned": words.JSONValue(log.View),
 			"reused": previous.reused}
-		if rotaUntil != 0 {
-			told["rota_until"] = words.JSONValue(rotaUntil)
+		shown, err := DescribeWhatExportShows(args[0], told)
+		if err != nil {
+			return err
 		}
 		var forks savedForks
 		if withProofs {
@@ -91,17 +88,33 @@ func newExportCmd(a *cli.App) *cobra.Command {
 				hotline.ID(c.Root).Short())
 			previous.printReusedEntryCount(w, c.Size)
 			writeExportWitnesses(s, w, log)
-			fmt.Fprintln(w, "It holds the directories of all parties: its readers see their officers' roles, and their nodes' addresses.")
-			if rotaUntil != 0 {
-				fmt.Fprintf(w, "It holds the rota of %s until %s: its readers see who is on watch, and who is on leave.\n",
-					s.Party(), prose.Clock(rotaUntil))
-			}
+			fmt.Fprint(w, shown)
 			if withProofs {
 				forks.print(w)
 			}
 		})
 	})
 	return cmd
+}
+
+// DescribeWhatExportShows returns the lines that say what the export in dir tells its readers about
+// officers. It adds the end of the rota, if there is one, to the fields of the answer in JSON.
+func DescribeWhatExportShows(dir string, fields map[string]any) (string, error) {
+	x, err := export.Open(dir)
+	if err != nil {
+		return "", err
+	}
+	defer x.Close()
+
+	text := "It holds the directories of all parties: its readers see their officers' roles, " +
+		"and their nodes' addresses.\n"
+	until, err := x.RotaUntil()
+	if err != nil || until == 0 {
+		return text, err
+	}
+	fields["rota_until"] = words.JSONValue(until)
+	return text + fmt.Sprintf("It holds the rota of %s until %s: its readers see who is on watch, and who is on leave.\n",
+		x.Head.Party, prose.Clock(until)), nil
 }
 
 // writeExportWitnesses names who has cosigned an export. A desk has no keys of outside witnesses,

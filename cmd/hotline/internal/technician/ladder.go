@@ -53,7 +53,7 @@ A rung that would wake no one, or the wrong person, is refused here with its lin
 minutes in UTC for so many days as the file says: these an authority signs. After the last day, every person in a rota is woken;
 hotline status warns two weeks before.
 
-Auditors will read the ladder: every export and dossier holds it, with all watches and leave. To show less of the future, give the file
+Auditors will read the ladder: every export holds it, with all watches and leave. To show less of the future, give the file
 fewer days, and submit it more often.
 
 Each rung up to the deadline must add an officer to the rung before, so two officers need two rungs on each side. This ladder fits the
