@@ -104,7 +104,15 @@ func (in *auditFlags) writeBanner(cmd *cobra.Command, lang string, r checkResult
 	if r.err == nil && len(in.ownProgram) > 0 {
 		b.Advice = append(b.Advice, book.Text("audit.note-own-program"))
 	}
+	if r.err == nil && len(in.withoutRota) > 0 {
+		b.Advice = append(b.Advice, describeRotaLeftOut(book, in.withoutRota))
+	}
 	return errors.Join(r.err, writeOutput(cmd.OutOrStdout(), in.banner, func(w io.Writer) error {
 		return json.NewEncoder(w).Encode(b)
 	}))
+}
+
+// describeRotaLeftOut says what cannot be checked without the rotas of some parties.
+func describeRotaLeftOut(book *codebook.Book, parties []string) string {
+	return book.Text("audit.lead-without-rota", "parties", book.List(parties))
 }

@@ -30,6 +30,7 @@ type dossierFlags struct {
 	html, lang  string
 	withhold    []string
 	despite     bool
+	withRota    bool
 	asJSON      bool
 	packed      string   // the dossier's folder in the archive that --check names, if it names one
 	beside      []string // the files of that archive outside the folder
@@ -45,7 +46,10 @@ func newDossierCmd(code *int) *cobra.Command {
 			"case exports, disclosed bodies, the chronology, the verdicts, and proofs of every entry. Its README.txt says how to check it.\n" +
 			"CASE is PARTY/ID, or the id of a statement in it, with at least 8 digits if no other begins so. --disclose takes\n" +
 			"files that `hotline show --disclose` wrote. The export of a party without a part in the case is left out,\n" +
-			"unless a proof rests on it, because every export shows the rota of its party's officers.\n\n" +
+			"unless a proof rests on it.\n\n" +
+			"A dossier shows no rota: it leaves out ladders, rungs, pages and handovers of the desk. Its reader can check\n" +
+			"the deadlines, but not whether the right officers were woken. It still names those who signed in the case,\n" +
+			"and those whom a missed deadline woke. --with-rota keeps all of it.\n\n" +
 			"--check makes a dossier again from its exports, and compares. Other facts, or other words in bodies/, are refused. If any\n" +
 			"other text differs, such as the dossier's own page, the check names it and exits with 4: an edit looks like the wording of\n" +
 			"an earlier release. With --html it writes the page anew from what it has verified, and vouches only for that page.\n\n" +
@@ -68,6 +72,8 @@ func newDossierCmd(code *int) *cobra.Command {
 	f.StringSliceVar(&r.withhold, "withhold", nil, "leave observations, text, or both out of the disclosed bodies")
 	f.BoolVar(&r.despite, "despite-addresses", false,
 		"with --withhold observations: show a text although it seems to hold an address")
+	f.BoolVar(&r.withRota, "with-rota", false,
+		"keep the ladders, rungs and pages: readers then see who is on watch and on leave, also in the future")
 	f.BoolVar(&r.asJSON, "json", false, "print one JSON object")
 	r.registerFlags(c)
 	r.addBannerFlag(c)
@@ -110,6 +116,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 	if *code = sum.Exit; r.textsDiffer && r.html == "" {
 		*code = audit.ExitReworded
 	}
+	r.withoutRota = strings.Fields(sum.WithoutRota)
 	r.check, sum.Beside = shown, len(r.beside)
 	return r.printSummary(cmd.OutOrStdout(), sum)
 }
@@ -133,7 +140,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*dossier.Dossier,
 		return nil, fmt.Errorf("--witness goes with --check and --html: the reader of a dossier chooses whom to trust")
 	}
 	if r.check != "" {
-		if len(args) > 0 || r.out != "" || len(r.disclosed.files) > 0 || r.withhold != nil || r.despite {
+		if len(args) > 0 || r.out != "" || len(r.disclosed.files) > 0 || r.withhold != nil || r.despite || r.withRota {
 			return nil, fmt.Errorf("--check takes a dossier and nothing else but --convention, --html, --lang, --json, --temp, " +
 				"--own-program, --witness and --workers")
 		}
@@ -146,6 +153,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*dossier.Dossier,
 		return nil, err
 	}
 	opt.DespiteAddresses, opt.SkipDisclosure = r.despite, r.disclosed.skip
+	opt.WithRota = r.withRota
 	r.disclosed.dropKeptBack()
 	var sum *dossier.Dossier
 	err = r.withExports(cmd, args[1:], func(exports *export.Gathered) error {
@@ -193,6 +201,9 @@ func (r *dossierFlags) nameLinkedCases(w io.Writer, trails *export.Trails, id ho
 	}
 	for _, p := range r.ownProgram {
 		rest = append(rest, "--own-program", string(p))
+	}
+	if r.withRota {
+		rest = append(rest, "--with-rota")
 	}
 	for _, name := range given {
 		rest = append(rest, strict.Shell(name))
@@ -304,6 +315,16 @@ func (r *dossierFlags) remarks(sum *dossier.Dossier) (lines []string) {
 		lines = append(lines, fmt.Sprintf("NOT REPLAYED: the decisions of %s (--own-program). Do not take that choice from the maker of a\n"+
 			"dossier: accept it only if you know from elsewhere that the party runs its own program.",
 			strings.Join(hotline.Strings(r.ownProgram), ", ")))
+	}
+	if len(r.withoutRota) > 0 {
+		language, _ := codebook.ParseLanguage(r.lang) // run has checked it
+		book := codebook.Open(language)
+		lines = append(lines, describeRotaLeftOut(book, r.withoutRota), book.Text("dossier.named-officers"))
+	}
+	if sum.BrokenLeftOut != "" {
+		lines = append(lines, fmt.Sprintf("NOT SHOWN: a broken rule of %s that hotline-audit replay finds in the given exports.\n"+
+			"If it lies in a ladder, or in a rung or page of this case, only a dossier made with --with-rota proves it.",
+			strings.ReplaceAll(sum.BrokenLeftOut, " ", ", ")))
 	}
 	if sum.TLP != "" {
 		lines = append(lines, fmt.Sprintf("It holds words that %s wrote under %s. Pass it beyond that label only if the author agrees.",

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -50,6 +51,7 @@ func TestDossierCommand(t *testing.T) {
 		{[]string{"dossier", id, dir}, audit.ExitUnusable, "", "--out DIR"},
 		{[]string{"dossier", "00000000", "--out", no, dir}, audit.ExitUnusable, "", "no case"},
 		{[]string{"dossier", "--check", dir}, audit.ExitUnusable, "", "MANIFEST"},
+		{[]string{"dossier", "--check", out, "--with-rota"}, audit.ExitUnusable, "", "nothing else"},
 		{[]string{"dossier", "--check", out, id}, audit.ExitUnusable, "", "nothing else"},
 		{[]string{"dossier", "--check", out, "--convention", strings.Repeat("ab", 32)}, audit.ExitUnusable, "",
 			"unusable export: exports/XA-1/export.json: is of convention"},
@@ -220,6 +222,40 @@ func TestSummaryCorrectsTheWordsOfADossier(t *testing.T) {
 		text := strings.Join(c.flags.remarks(sum), "\n")
 		if !strings.Contains(text, "XA, XB") || strings.Contains(text, "--witness KEY") != c.witness {
 			t.Errorf("%+v:\n%s", c.flags, text)
+		}
+	}
+}
+
+// Promise: the check of a dossier without the rota says what it could not check, in the reader's
+// language, also in JSON and to the page for browsers. --with-rota keeps the rota.
+func TestCheckSaysThatTheRotaIsLeftOut(t *testing.T) {
+	var id string
+	dir, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
+		j.Send(j.Party.Ladder(hotlinetest.Epoch, 1), hotlinetest.Epoch)
+		st := j.Party.Detection(hotlinetest.Epoch)
+		id = st.ID.String()
+		j.Send(st, hotlinetest.Epoch)
+	})
+	t.Chdir(t.TempDir())
+	for out, flags := range map[string][]string{"without": nil, "with": {"--with-rota"}} {
+		runCommand(append([]string{"dossier", id, "--out", out, dir}, flags...)...)
+		_, stdout, stderr := runCommand("dossier", "--check", out, "--json")
+		var sum dossier.Dossier
+		if err := json.Unmarshal([]byte(stdout), &sum); err != nil || (sum.WithoutRota == "XA") != (flags == nil) {
+			t.Errorf("%s: %s %s", out, stdout, stderr)
+		}
+	}
+	for _, language := range codebook.Languages {
+		book := codebook.Open(language)
+		want := book.Text("audit.lead-without-rota", "parties", "XA")
+		for _, command := range [][]string{{"dossier", "--check", "without"}, {"report", "without"}} {
+			_, stdout, _ := runCommand(append(command, "--lang", string(language), "--banner", "banner.json")...)
+			var got banner
+			raw, _ := os.ReadFile("banner.json")
+			if err := json.Unmarshal(raw, &got); err != nil || !slices.Contains(got.Advice, want) ||
+				!strings.Contains(strings.Join(strings.Fields(stdout), " "), want) {
+				t.Errorf("%s in %s does not say %q:\n%s\n%s", command, language, want, stdout, raw)
+			}
 		}
 	}
 }

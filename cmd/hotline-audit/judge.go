@@ -22,6 +22,7 @@ type auditFlags struct {
 	ownProgram        partyList
 	witnesses         witnessKeys
 	disclosed         disclosures // of the commands that have --disclose
+	withoutRota       []string    // parties whose rotas the audited exports leave out, for the banner
 	cross             bool        // look up each statement between two parties in both logs
 }
 
@@ -189,6 +190,7 @@ func (in *auditFlags) audit(cmd *cobra.Command, exports *export.Gathered, exitCo
 		report.NotJudged[i] = exports.Rename(text)
 	}
 	*exitCode = report.ExitCode()
+	in.withoutRota = hotline.Strings(report.PartiesWithoutRota())
 	return errors.Join(write(cmd.OutOrStdout(), report), report.Close())
 }
 

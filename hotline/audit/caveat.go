@@ -26,6 +26,7 @@ const (
 	newestUnwitnessed  CaveatKind = "newest"
 	Undecided          CaveatKind = "undecided"
 	notReplayed        CaveatKind = "own-program"
+	withoutRota        CaveatKind = "without-rota"
 	unjudgedSignatures CaveatKind = "signatures"
 )
 

@@ -35,6 +35,9 @@ type chronology struct {
 	rungCount  map[RungCount]uint64
 	ladder     rungTracker
 	lines      lineTestTracker
+	// withoutRota is set if only the rungs at deadlines are shown. They are then neither listed nor
+	// counted as rungs, and no text names whom they woke.
+	withoutRota bool
 }
 
 // entryExportedFunc reports whether the audit has an export that must show an entry of p's log; see
@@ -58,9 +61,10 @@ type openDelivery struct {
 
 func newChronology(docs *documents, h *export.Head, tempDir string, isExported entryExportedFunc) *chronology {
 	return &chronology{docs: docs, self: h.Party, generation: h.Generation, isExported: isExported,
-		open:      map[deliveryKey]*openDelivery{},
-		rungCount: map[RungCount]uint64{},
-		events:    spill.NewSpool[Event](tempDir, "events"), rows: spill.NewSpool[Statement](tempDir, "statements"),
+		withoutRota: h.WithoutRota(),
+		open:        map[deliveryKey]*openDelivery{},
+		rungCount:   map[RungCount]uint64{},
+		events:      spill.NewSpool[Event](tempDir, "events"), rows: spill.NewSpool[Statement](tempDir, "statements"),
 		ladder: rungTracker{open: map[uint64]*Rung{}, rungs: spill.NewSpool[Rung](tempDir, "rungs")},
 		lines:  lineTestTracker{open: map[hotline.ID]*openTest{}, tests: spill.NewSpool[LineTest](tempDir, "tests")}}
 }
@@ -78,8 +82,10 @@ func (t *chronology) processEntry(it *decodedLeaf, status hotline.Status,
 	if err := t.trackDelivery(it, signaturesValid); err != nil || alreadyInChronology {
 		return err
 	}
-	if err := t.ladder.processEntry(it, &e); err != nil {
-		return err
+	if !t.withoutRota {
+		if err := t.ladder.processEntry(it, &e); err != nil {
+			return err
+		}
 	}
 	if _, received := it.content.(*hotline.Received); signaturesValid || !received {
 		if err := t.lines.processEntry(it, &e); err != nil {
@@ -308,9 +314,6 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 	if !d.Subject.IsZero() {
 		e.Statement = d.Subject.String()
 	}
-	if len(d.Targets) > 0 {
-		t.countReachedRung(d)
-	}
 	subject, due := d.Subject.Short(), FormatTime(d.Due)
 	switch {
 	case t.fillRecurringDutyEvent(e, d):
@@ -337,7 +340,8 @@ func (t *chronology) describeDueEntry(e *Event, d *hotline.Due) {
 		}
 		e.Text = fmt.Sprintf("%s: the ladder climbs for the duty to %s statement %s%s", owner, d.Duty, subject, awaited)
 	}
-	if len(d.Targets) > 0 {
+	if len(d.Targets) > 0 && !t.withoutRota {
+		t.countReachedRung(d)
 		e.Text += fmt.Sprintf("; rung %s: %s", d.Office, strings.Join(d.Targets, ", "))
 	}
 }

@@ -21,7 +21,7 @@ func partialExportScope(h *export.Head) *ledger.Part {
 	if h.Kind == export.Full {
 		return nil
 	}
-	part := &ledger.Part{}
+	part := &ledger.Part{WithoutRota: h.WithoutRota()}
 	if h.With != "" {
 		part.Parties = map[hotline.Party]bool{h.Party: true, h.With: true}
 	}
@@ -118,7 +118,7 @@ func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, isExported entryExpor
 		early:     spill.NewSpool[earlySignature](tmp, "early"),
 		duties:    &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}, receipts: map[dutyID]signedReceipt{}},
 		log: Log{Dir: x.Path, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case,
-			Generation: h.Generation, Size: h.Size},
+			Generation: h.Generation, Size: h.Size, WithoutRota: h.WithoutRota()},
 		latestProven:      map[hotline.Party]timedEntry{},
 		earlyCosignatures: map[treeCosignature]bool{},
 		more:              map[Class]uint64{},
@@ -224,6 +224,10 @@ func (j *logAudit) processLeaf(it *decodedLeaf) error {
 			"the entry cannot be read: %v", it.err))
 		j.stopReplay(it.Index)
 		return nil
+	}
+	if j.log.WithoutRota && export.ShowsRota(it.entry, it.content) {
+		return export.UnusableErrorf(j.export.Path, export.FileCase,
+			"shows entry %d, which an export without the rota hides: ask for it again", it.Index)
 	}
 	if it.Index == 0 {
 		if err := j.checkGenesis(it); err != nil {
@@ -559,6 +563,10 @@ func (j *logAudit) finish() error {
 		return err
 	}
 	j.log.Rungs = j.chronology.rungCounts()
+	if j.log.WithoutRota {
+		j.addCaveat(withoutRota, "whether %s woke the right officers at the right times: its ladders, rungs, "+
+			"pages and handovers of the desk are left out; deadlines are checked without them", j.Party)
+	}
 	switch h := &j.export.Head; {
 	case h.Kind == export.Case:
 		j.addCaveat(showsPart, "%s shows the %d entries of %d that concern case %s%s: other cases and the lines are not shown, and neither is whether an entry of this case is hidden among them from which nothing shown had to follow",

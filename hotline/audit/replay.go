@@ -51,6 +51,8 @@ type Options struct {
 	// DespiteAddresses is set.
 	Withhold         []hotline.BodyPart
 	DespiteAddresses bool
+	// WithRota makes a new dossier keep the ladders, rungs and pages that its exports show.
+	WithRota bool
 	// SkipDisclosure, if set, is asked about each disclosed body that a report or a new dossier
 	// would refuse, such as one of another case. If it returns true, that file is left out instead.
 	SkipDisclosure func(file string, why error) bool

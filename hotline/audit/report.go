@@ -101,6 +101,16 @@ func (r *Report) ReadsDossier() bool { return r.readsDossier }
 // ForksLeftOut returns the parties of whose fork the maker of a dossier says that it has a proof.
 func (r *Report) ForksLeftOut() []hotline.Party { return r.forksLeftOut }
 
+// PartiesWithoutRota returns the parties of which an export leaves out the rota, sorted.
+func (r *Report) PartiesWithoutRota() (list []hotline.Party) {
+	for _, l := range r.Logs {
+		if l.WithoutRota {
+			list = append(list, l.Party)
+		}
+	}
+	return slices.Compact(list)
+}
+
 // TempDir returns a directory for temporary files, which Close removes.
 func (r *Report) TempDir() string { return r.streams.Dir }
 
@@ -143,6 +153,8 @@ type Log struct {
 	Root       string `json:"root"`    // the checkpoint's root hash, in hexadecimal
 	// OwnProgram is set if the auditor chose not to replay the log; see Options.OwnProgram.
 	OwnProgram bool `json:"own_program,omitempty"`
+	// WithoutRota is set if the export hides ladders, rungs and pages, which are then not judged.
+	WithoutRota bool `json:"without_rota,omitempty"`
 	// First and Last are the times of the first and the last entry shown, in Unix milliseconds.
 	First hotline.Time `json:"first"`
 	Last  hotline.Time `json:"last"`

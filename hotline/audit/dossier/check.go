@@ -51,7 +51,8 @@ func Check(ctx context.Context, dir string, opt audit.Options) (sum *Dossier, er
 	again := filepath.Join(tmp, "dossier")
 	// The stored bodies already lack their withheld parts, so nothing more is withheld.
 	opt.Withhold = nil
-	opt.Forks = nil // what the reader knows must not change the files
+	opt.WithRota = true // each stored export keeps its rota, or lacks it already
+	opt.Forks = nil     // what the reader knows must not change the files
 	stored := export.ParseManifest(string(said))
 	opt.Language = languageOfPage(stored)
 	d := newBuilder(id, opt)

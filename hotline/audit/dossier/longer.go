@@ -75,6 +75,7 @@ func (d *builder) auditGivenExports(ctx context.Context, given []string) (map[ho
 	}
 	defer whole.Close()
 	d.forked = append(d.forked, forkedParties(whole)...)
+	d.givenBrokenRules = brokenRules(whole)
 	stale, err := d.staleParties(whole)
 	heads := map[hotline.Party][]byte{}
 	for _, p := range stale {

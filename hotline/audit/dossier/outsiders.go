@@ -15,8 +15,8 @@ import (
 	"example.org/hotline/hotline/audit/tally"
 )
 
-// Every export shows the rota of its party's officers. So a new dossier leaves out the export of an
-// outsider, a party without a part in the case, unless a proof rests on it (SPEC §7.12 rule 10).
+// A dossier shows no more than it must. So a new one leaves out the export of an outsider, a party
+// without a part in the case, unless a proof rests on it (SPEC §7.12 rule 10).
 
 // findOutsiders returns the names of the outsiders' exports, or nil if there are no others.
 func (d *builder) findOutsiders() ([]string, error) {
@@ -129,21 +129,4 @@ func brokenRules(r *audit.Report) map[brokenRule]bool {
 
 func without(names, unwanted []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(unwanted, name) })
-}
-
-// findRotas notes whose rotas the dossier shows, and until when.
-func (d *builder) findRotas() error {
-	d.rotas = map[hotline.Party]hotline.Time{}
-	for _, x := range d.exports {
-		until, err := x.RotaUntil()
-		if err != nil {
-			return err
-		}
-		if until != 0 {
-			d.rotas[x.Head.Party] = max(d.rotas[x.Head.Party], until)
-			d.sum.RotasUntil = max(d.sum.RotasUntil, audit.FormatDay(until))
-		}
-	}
-	d.sum.Rotas = strings.Join(hotline.Strings(slices.Sorted(maps.Keys(d.rotas))), " ")
-	return nil
 }

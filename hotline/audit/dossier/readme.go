@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/codebook"
@@ -58,6 +59,11 @@ func (d *builder) writeReadme() error {
 		r.WriteString("\n")
 		r.paragraph("", r.text("rota", "party", string(p), "day", audit.FormatDay(d.rotas[p])))
 	}
+	withoutRota := hotline.Strings(d.report.PartiesWithoutRota())
+	if len(withoutRota) > 0 {
+		r.WriteString("\n")
+		r.paragraph("", r.text("named-officers"))
+	}
 	r.WriteString("\n")
 	r.paragraph("", r.text("directories"))
 	d.describeCheck(r)
@@ -67,6 +73,9 @@ func (d *builder) writeReadme() error {
 	r.paragraph("  - ", r.text("limit-sealed", "total", fmt.Sprint(d.sum.Sealed+d.sum.Disclosed), "count", fmt.Sprint(d.sum.Sealed)))
 	if d.sum.InPart > 0 {
 		r.paragraph("  - ", r.text("limit-withheld"))
+	}
+	if len(withoutRota) > 0 {
+		r.paragraph("  - ", r.book.Text("limit.without-rota", "parties", r.book.List(withoutRota)))
 	}
 	r.paragraph("  - ", r.text("limit-times"))
 	r.paragraph("  - ", r.book.Text("audit.acknowledgement"))

@@ -45,6 +45,12 @@ type Dossier struct {
 	// show. RotasUntil is the UTC day on which the last of those rotas ends.
 	Rotas      string `json:"rotas,omitempty"`
 	RotasUntil string `json:"rotas_until,omitempty"`
+	// WithoutRota lists, separated by spaces, the parties whose rotas are left out. Whether they woke
+	// the right officers at the right times is not checked.
+	WithoutRota string `json:"without_rota,omitempty"`
+	// BrokenLeftOut lists the parties whose rotas a new dossier leaves out, and of which only the
+	// given exports show a broken rule.
+	BrokenLeftOut string `json:"broken_left_out,omitempty"`
 	// Page names the file of the dossier that a person reads first. Older dossiers have none.
 	Page string `json:"page,omitempty"`
 	// Reworded lists, separated by spaces, the files of a checked dossier whose words are not
@@ -124,10 +130,12 @@ type builder struct {
 	// keepsOutsiders is set for a check, which takes a dossier as it is.
 	keepsOutsiders bool
 	rotas          map[hotline.Party]hotline.Time // the end of each party's last rota
+	rotasLeftOut   []hotline.Party                // of the given exports, also of outsiders
 	// losesEntries is set if the given exports can prove more than their case exports do.
-	losesEntries    bool
-	forked          []hotline.Party // by the given exports and proofs, or by a note beside them
-	provesOldExport bool            // the dossier has a file in export.DirLonger
+	losesEntries     bool
+	forked           []hotline.Party     // by the given exports and proofs, or by a note beside them
+	provesOldExport  bool                // the dossier has a file in export.DirLonger
+	givenBrokenRules map[brokenRule]bool // by an audit of the given exports, if there was one
 	// statements holds each statement of the case once, in the order of exports and entries.
 	statements []*hotline.Statement
 	disclosed  map[hotline.ID]*export.Disclosure
@@ -201,7 +209,7 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
 		d.writeBodyFiles, d.addBodiesToReport, d.writeAuditResultFiles, d.writePage,
-		d.writeInclusionProofs, d.findRotas, d.writeReadme, d.writeManifest} {
+		d.writeInclusionProofs, d.findRotas, d.findBrokenRulesLeftOut, d.writeReadme, d.writeManifest} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -248,7 +256,7 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 			d.forked = append(d.forked, x.Head.Party)
 		}
 		to := filepath.Join(base, fmt.Sprintf("made-%d", i))
-		if err := x.WriteCaseExport(to, d.id); err != nil {
+		if err := d.writeCaseExport(x, to); err != nil {
 			return err
 		}
 		made, err := export.HashExport(to)

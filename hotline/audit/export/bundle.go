@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
@@ -20,7 +21,7 @@ import (
 // follows the last record (SPEC §7.6).
 const (
 	pairMagic    = "hotline pair bundle/1"
-	caseMagic    = "hotline case bundle/1"
+	caseMagic    = "hotline case bundle/" // followed by the export's format
 	maxRecord    = hotline.MaxEntry + 16
 	bundleBuffer = 1 << 16
 )
@@ -34,7 +35,7 @@ func BundleHeader(h Head) []byte {
 			with = h.With
 		}
 		id, _ := ParseCase(h.Case) // the case was parsed when the head was read or made
-		parts = []any{caseMagic, h.Party, with, h.Generation, h.Size, id}
+		parts = []any{caseMagic + strconv.Itoa(h.Format), h.Party, with, h.Generation, h.Size, id}
 	}
 	return hotline.MustMarshal(parts)
 }

@@ -36,12 +36,21 @@ func WriteCaseExport(dir, outDir string, id hotline.CaseID) error {
 // WriteCaseExport writes the case export in a single pass, even if x has no entry of the case. It
 // fails if x is the export of another case.
 func (x *Dir) WriteCaseExport(outDir string, id hotline.CaseID) error {
+	h, err := x.headOfCase(id)
+	if err != nil {
+		return err
+	}
+	return WriteFilteredExport(x, outDir, h, CaseFilter(id))
+}
+
+// headOfCase returns the head of a case export that is made of x.
+func (x *Dir) headOfCase(id hotline.CaseID) (Head, error) {
 	h := x.Head
 	if h.Case != "" && h.Case != id.Key() {
-		return fmt.Errorf("export: %s is of case %s, not of %s", x.Path, AbbreviateCaseKey(h.Case), id)
+		return h, fmt.Errorf("export: %s is of case %s, not of %s", x.Path, AbbreviateCaseKey(h.Case), id)
 	}
 	h.Kind, h.Case = Case, id.Key()
-	return WriteFilteredExport(x, outDir, h, CaseFilter(id))
+	return h, nil
 }
 
 // CaseFilter returns the filter that selects the entries of a case export (SPEC §7.6 rule 8).

@@ -33,9 +33,13 @@ const (
 	FileCase       = "case.bundle" // holds the entries of a case export
 	dirTiles       = "tile"        // holds the tiles of a full export
 
-	// FormatVersion is the only version of the export directory.
+	// FormatVersion is the version of the export directory.
 	FormatVersion = 1
-	MaxHead       = 4 << 10
+	// formatWithoutRota marks a case export without the rota. It is a format of its own, so that
+	// earlier programs refuse it: they would blame the party for the rungs that it hides.
+	formatWithoutRota = 2
+
+	MaxHead = 4 << 10
 )
 
 // ErrUnusable is wrapped by every error about an export that cannot be judged: a file is missing,
@@ -121,8 +125,9 @@ func ParseHead(b []byte) (Head, error) {
 	id, err := ParseID(h.Convention)
 	_, badCase := ParseCase(h.Case)
 	switch {
-	case h.Format != FormatVersion:
-		return h, fmt.Errorf("format %d; known is %d: use the program that belongs to it", h.Format, FormatVersion)
+	case h.Format != FormatVersion && !(h.WithoutRota() && h.Kind == Case):
+		return h, fmt.Errorf("format %d; known is %d, and %d for a case: use the program that belongs to it",
+			h.Format, FormatVersion, formatWithoutRota)
 	case h.Kind != Full && h.Kind != Pair && h.Kind != Case:
 		return h, fmt.Errorf("kind %q is neither full nor pair nor case", h.Kind)
 	case !h.Party.Valid() || h.Generation == 0 || h.Size == 0 || h.Size >= tlog.MaxSize:

@@ -165,6 +165,13 @@ func (w translator) scope(c *tally.Conduct, floods []audit.Flood) (list []string
 	partial, missing := partialAndMissing(c)
 	name("audit.lead-missing", missing)
 	name("audit.lead-partial", partial)
+	var withoutRota []hotline.Party
+	for _, x := range c.Exports {
+		if x.WithoutRota {
+			withoutRota = append(withoutRota, x.Party)
+		}
+	}
+	name("audit.lead-without-rota", withoutRota)
 	list = append(list, w.sentences(c, scopeLeads)...)
 	name("audit.lead-refusal-unseen", slices.DeleteFunc(tally.PartiesWith(c, tally.Refused), func(p hotline.Party) bool {
 		return !slices.ContainsFunc(c.Exports, func(x tally.Reach) bool { return x.Party == p && (x.Partial || x.Missing) })

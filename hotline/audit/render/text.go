@@ -129,6 +129,9 @@ func writeAuditedLogSummaries(r *audit.Report, b *bufio.Writer) {
 		if l.With != "" {
 			kind += " with " + string(l.With)
 		}
+		if l.WithoutRota {
+			kind += ", without the rota"
+		}
 		if l.OwnProgram {
 			kind += ", by its own program"
 		}

@@ -527,6 +527,7 @@ func reachOfExports(r *audit.Report) []Reach {
 				Observer: len(versions) > 0 && versions[len(versions)-1].Observes(l.Party)})
 		}
 		x, full := &list[len(list)-1], l.Kind == export.Full
+		x.WithoutRota = x.WithoutRota || l.WithoutRota
 		// A newer projection must not make an older whole log seem to reach further.
 		if l.Generation != generation || full && x.Partial {
 			x.Entries, x.Until, x.Partial, generation = 0, "", !full, l.Generation
