@@ -102,7 +102,7 @@ func TestHiddenRungsAccuseNobody(t *testing.T) {
 			"; XA receive w1; XA ack w1 as=k1; XB reject k1 cause=9 as=j1; XA receive j1" +
 			"; 70d09:00 XB information in=d1 to=XA as=t1; XA receive t1",
 	} {
-		w, a := acted(t, threeParties+story)
+		w, a := acted(t, threeParties+" reports"+story)
 		if _, err := replayOfCase(w, a); err != nil {
 			t.Fatalf("%s: with the rota: %v", name, err)
 		}
