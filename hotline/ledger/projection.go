@@ -144,6 +144,9 @@ func (r *Replay) replayOutOfCaseReject(index uint64, e *hotline.Entry, content a
 	}
 	run := r.newCommandRun(&Command{Type: Tick, Time: e.Time})
 	run.setTime()
+	if err := run.checkTimeOfTrustedEntry(index, e); err != nil {
+		return err
+	}
 	if x, ok := content.(*hotline.Received); ok && x.Code == "" {
 		o, err := r.s.findRejectedDelivery(st)
 		if err != nil {
@@ -155,6 +158,15 @@ func (r *Replay) replayOutOfCaseReject(index uint64, e *hotline.Entry, content a
 	r.s.size++
 	r.s.time = run.t
 	return nil
+}
+
+// checkTimeOfTrustedEntry checks the time of an entry that the replay cannot make again.
+func (r *commandRun) checkTimeOfTrustedEntry(index uint64, e *hotline.Entry) error {
+	if r.t == e.Time {
+		return nil
+	}
+	return &Difference{Index: index, Bookkeeping: e.Time > r.t, // a later time only lacks a clock entry
+		Text: fmt.Sprintf("time differs from the decisions: expected %d; found %d", r.t, e.Time)}
 }
 
 // replayClockEntry applies a clock entry immediately, because the command that it belongs to may be
@@ -185,6 +197,9 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 			break
 		}
 		if r.isOwedToHiddenParties(e, due) {
+			if err := run.checkTimeOfTrustedEntry(index, e); err != nil {
+				return err
+			}
 			r.noteGuess(e.Scope.Case)
 			r.startPagingForHiddenDuty(index, e, due)
 			if k := r.s.caseByID(e.Scope.Case); k != nil && due.Overdue {
@@ -204,6 +219,7 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 	}
 	ref := heap.Pop(&r.s.heap).(clockRef)
 	run.fireNextClock(ref.duty, map[*Duty]int{})
+	r.s.dropAutomaticAlertEndedByAmendment(ref.duty, run.t)
 	r.queueExpectedEntries(run)
 	r.s.evictExpired(run.t)
 	return r.doubtIfGuessed(r.matchNextEntry(index, e, due), e.Scope.Case)

@@ -49,9 +49,24 @@ func (r *Replay) unseenCommandUnder(c *hotline.SignedConvention, next hotline.Ti
 		case d.Next == len(d.Clocks):
 			return !s.hasOtherPartyLeft(d, next) // the command ends the duty, and the entry would not
 		}
-		// The entry would end the duty after its last clock, but not if the command came first.
-		return d.Class == hotline.DutyAlert && d.Clocks[len(d.Clocks)-1].Due <= next
+		// The entry would end the duty after its last clock, but not if the command came first. It
+		// cannot have come first if it would have fired a clock.
+		return d.Class == hotline.DutyAlert && at < d.Clocks[d.Next].Due && d.Clocks[len(d.Clocks)-1].Due <= next
 	})
+}
+
+// dropAutomaticAlertEndedByAmendment runs after a projection has fired a clock of d at t. If that
+// was the last one, and was due when the version in force began, then its command was the first
+// under that version. So the ledger ended the duty, if its addressees are gone. The projection ends
+// it only with the next command that it shows, and must accept no automatic alert until then.
+func (s *State) dropAutomaticAlertEndedByAmendment(d *Duty, t hotline.Time) {
+	if d.Class != hotline.DutyAlert || d.Next < len(d.Clocks) || s.part.hidesRota() {
+		return
+	}
+	c := s.Convention(t)
+	if c.Version > s.amendedTo && d.Clocks[d.Next-1].Due <= c.ValidFrom && s.hasOtherPartyLeft(d, t) {
+		s.dropSigningRequestsAbout(hotline.KindAutomaticAlert, d.Subject)
+	}
 }
 
 func (r *Replay) addAlternative(from *Replay, commandAt hotline.Time) {

@@ -326,3 +326,66 @@ func TestReplayWithSeveralPossibleStates(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a part of a log takes its word for a reject outside the case, and for a clock of a hidden
+// duty, but not for their times (SPEC §6.1 rule 2).
+func TestPartChecksTheTimeOfWhatItTakesOnTrust(t *testing.T) {
+	for name, x := range map[string]struct {
+		script string
+		typ    hotline.EntryType
+		replay func(*world, *member) (*ledger.Replay, error)
+	}{
+		"a reject": {"; XA detect as=d1; XA information in=d1 to=XB prec=routine as=i1" +
+			"; XB reject i1 in=none cause=9 as=j1; XA receive j1", hotline.EntryReceived, replayOfCase},
+		"a clock": {"; XA detect prec=flash as=d1; XA information in=d1 to=XB prec=routine; XA assess d1 XC" +
+			"; 09:08 XA tick", hotline.EntryDue, replayForXB},
+	} {
+		for _, shift := range []hotline.Time{-3600_000, 3600_000} {
+			w, a := acted(t, threeParties+x.script)
+			if _, err := x.replay(w, a); err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			i := a.lastEntry(t, x.typ)
+			a.entries = append(a.entries[:i], altered(t, a.entries[i], func(e *hotline.Entry, _ any) { e.Time += shift }))
+			_, err := x.replay(w, a)
+			if d, ok := errors.AsType[*ledger.Difference](err); !ok || d.Index != uint64(i) || d.Uncertain {
+				t.Errorf("%s, moved by %d ms: %#v", name, shift, err)
+			}
+		}
+	}
+}
+
+// Promise: if the addressee leaves just as the last rung of the duty to alert is due, no unseen
+// command can have kept that duty. So no automatic alert is owed when the addressee returns.
+func TestAutomaticAlertAfterItsDutyEndedIsFound(t *testing.T) {
+	story := func(leaves string) string {
+		return threeParties + "; XA ladder bare number=1; XA detect prec=flash as=d1; XA assess d1 XB" +
+			"; XA amend observers=XB valid=" + leaves + " by=XA,XB,XC; XA learn convention/2" +
+			"; XA amend observers= valid=09:20 by=XA,XB,XC; 09:00:20 XA tick; 09:14:50 XA learn convention/3" +
+			"; 09:15 XA tick"
+	}
+	_, leftAtDeadline := acted(t, story("09:15"))
+	w, a := acted(t, story("09:00:10")+"; 09:20 XA compose automatic-alert")
+	replays := map[string]func(*world, *member) (*ledger.Replay, error){
+		"whole": func(_ *world, a *member) (*ledger.Replay, error) { return a.replay(nil) },
+		"pair":  replayForXB,
+		"case":  replayOfCase,
+	}
+	for name, replay := range replays {
+		if _, err := replay(w, a); err != nil {
+			t.Fatalf("%s: the honest log: %v", name, err)
+		}
+	}
+
+	for i, raw := range leftAtDeadline.entries {
+		if e, _, _ := hotline.DecodeEntry(raw); e.Type == hotline.EntryDocument {
+			a.entries[i] = raw
+		}
+	}
+	for name, replay := range replays {
+		_, err := replay(w, a)
+		if d, ok := errors.AsType[*ledger.Difference](err); !ok || d.Index != uint64(a.lastEntry(t, hotline.EntrySent)) {
+			t.Errorf("%s: %#v", name, err)
+		}
+	}
+}
