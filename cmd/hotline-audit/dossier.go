@@ -322,7 +322,8 @@ func (r *dossierFlags) remarks(sum *dossier.Dossier) (lines []string) {
 		lines = append(lines, describeRotaLeftOut(book, r.withoutRota), book.Text("dossier.named-officers"))
 	}
 	if sum.BrokenLeftOut != "" {
-		lines = append(lines, fmt.Sprintf("NOT SHOWN: a broken rule of %s that hotline-audit replay finds in the given exports.\n"+
+		lines = append(lines, fmt.Sprintf("NOT SHOWN: a broken rule of %s that hotline-audit replay finds "+
+			"in the given exports.\n"+
 			"If it lies in a ladder, or in a rung or page of this case, only a dossier made with --with-rota proves it.",
 			strings.ReplaceAll(sum.BrokenLeftOut, " ", ", ")))
 	}

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/dossier"
 	"example.org/hotline/hotline/audit/export"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -200,9 +199,8 @@ func TestDossierShowsNoRota(t *testing.T) {
 			t.Errorf("%s names an officer who only stood on the ladder", name)
 		}
 	}
-	limit := codebook.Open(codebook.English).Text("limit.without-rota", "parties", "XB")
-	wantText(t, string(mustRead(t, out, "README.txt")), limit)
-	wantText(t, string(mustRead(t, out, "REPORT.en.html")), "woke the right officers", "is left out, so it was not checked")
+	wantText(t, string(mustRead(t, out, "README.txt")), "The rota of XB is left out")
+	wantText(t, string(mustRead(t, out, "REPORT.en.html")), "woke the right officers", "so it was not checked")
 
 	for dir, want := range map[string]*dossier.Dossier{out: sum, full: fullSum} {
 		if checked, err := dossier.Check(t.Context(), dir, audit.Options{}); err != nil || *checked != *want {
@@ -232,7 +230,8 @@ func TestDossierWithoutRotaHidesNoLapse(t *testing.T) {
 	disguised := forge(func(d *hotline.Due) bool { return d.Overdue },
 		func(d *hotline.Due) { d.Overdue, d.Permille = false, 999 })
 	out, _ := dossierOf(t, *alert.InCase(), disguised)
-	if found := observationCodes(audited(t, filepath.Join(out, "exports/XB-1"))); !slices.Contains(found, "deadline-omitted@XB") {
+	found := observationCodes(audited(t, filepath.Join(out, "exports/XB-1")))
+	if !slices.Contains(found, "deadline-omitted@XB") {
 		t.Errorf("a deadline that poses as a rung: observed %v", found)
 	}
 

@@ -327,8 +327,8 @@ func TestReplayWithSeveralPossibleStates(t *testing.T) {
 	}
 }
 
-// Promise: a part of a log takes its word for a reject outside the case, and for a clock of a hidden
-// duty, but not for their times (SPEC §6.1 rule 2).
+// Promise: a part of a log takes its word for a reject outside the case, and for a clock of a
+// hidden duty, but not for their times (SPEC §6.1 rule 2).
 func TestPartChecksTheTimeOfWhatItTakesOnTrust(t *testing.T) {
 	for name, x := range map[string]struct {
 		script string

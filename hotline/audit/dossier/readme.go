@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/codebook"
@@ -59,9 +58,9 @@ func (d *builder) writeReadme() error {
 		r.WriteString("\n")
 		r.paragraph("", r.text("rota", "party", string(p), "day", audit.FormatDay(d.rotas[p])))
 	}
-	withoutRota := hotline.Strings(d.report.PartiesWithoutRota())
-	if len(withoutRota) > 0 {
+	if parties := strings.Fields(d.sum.WithoutRota); len(parties) > 0 {
 		r.WriteString("\n")
+		r.paragraph("", r.book.Text("audit.lead-without-rota", "parties", r.book.List(parties)))
 		r.paragraph("", r.text("named-officers"))
 	}
 	r.WriteString("\n")
@@ -73,9 +72,6 @@ func (d *builder) writeReadme() error {
 	r.paragraph("  - ", r.text("limit-sealed", "total", fmt.Sprint(d.sum.Sealed+d.sum.Disclosed), "count", fmt.Sprint(d.sum.Sealed)))
 	if d.sum.InPart > 0 {
 		r.paragraph("  - ", r.text("limit-withheld"))
-	}
-	if len(withoutRota) > 0 {
-		r.paragraph("  - ", r.book.Text("limit.without-rota", "parties", r.book.List(withoutRota)))
 	}
 	r.paragraph("  - ", r.text("limit-times"))
 	r.paragraph("  - ", r.book.Text("audit.acknowledgement"))

@@ -45,8 +45,8 @@ type Dossier struct {
 	// show. RotasUntil is the UTC day on which the last of those rotas ends.
 	Rotas      string `json:"rotas,omitempty"`
 	RotasUntil string `json:"rotas_until,omitempty"`
-	// WithoutRota lists, separated by spaces, the parties whose rotas are left out. Whether they woke
-	// the right officers at the right times is not checked.
+	// WithoutRota lists, separated by spaces, the parties whose rotas are left out. Whether they
+	// woke the right officers at the right times is not checked.
 	WithoutRota string `json:"without_rota,omitempty"`
 	// BrokenLeftOut lists the parties whose rotas a new dossier leaves out, and of which only the
 	// given exports show a broken rule.

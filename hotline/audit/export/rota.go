@@ -37,7 +37,7 @@ func (x *Dir) RotaUntil() (hotline.Time, error) {
 func (h *Head) WithoutRota() bool { return h.Format == formatWithoutRota }
 
 // ShowsRota reports whether an export without the rota hides an entry (SPEC §7.6 rule 12). The
-// entry of a deadline stays, although it names whom it woke: it is the party's own word for a lapse.
+// entry of a deadline stays, although it names whom it woke: it is the party's word for a lapse.
 func ShowsRota(e *hotline.Entry, content any) bool {
 	if due, ok := content.(*hotline.Due); ok {
 		return due.Duty.ClimbsLadder() && due.Permille != hotline.Deadline && !due.Overdue

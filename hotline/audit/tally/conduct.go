@@ -40,7 +40,7 @@ type Reach struct {
 	Observer bool          `json:"observer,omitempty"`
 	Missing  bool          `json:"missing,omitempty"` // the party keeps a log, and none was given
 	Partial  bool          `json:"partial,omitempty"` // only pair or case exports were given
-	// WithoutRota is set if an export leaves out the rota, so that its rungs and pages are not judged.
+	// WithoutRota is set if an export leaves out the rota. Its rungs and pages are not judged.
 	WithoutRota bool `json:"without_rota,omitempty"`
 	// Uninvolved is set if the conclusion is about one case, in which the party has no part.
 	Uninvolved bool `json:"uninvolved,omitempty"`
