@@ -58,6 +58,11 @@ func (d *builder) writeReadme() error {
 		r.WriteString("\n")
 		r.paragraph("", r.text("rota", "party", string(p), "day", audit.FormatDay(d.rotas[p])))
 	}
+	if parties := strings.Fields(d.sum.WithoutRota); len(parties) > 0 {
+		r.WriteString("\n")
+		r.paragraph("", r.book.Text("audit.lead-without-rota", "parties", r.book.List(parties)))
+		r.paragraph("", r.text("named-officers"))
+	}
 	r.WriteString("\n")
 	r.paragraph("", r.text("directories"))
 	d.describeCheck(r)
