@@ -60,7 +60,7 @@ function readHead (bytes) {
   const again = JSON.stringify({ format, kind, party, generation, convention, size, with: other, case: inCase }, null, '  ') + '\n'
   const code = /^[A-Z][A-Z0-9]{1,7}$/
   const whole = n => Number.isSafeInteger(n) && n > 0
-  const ok = again === text && format === 1 && ['full', 'pair', 'case'].includes(kind) && code.test(party) && whole(generation) && whole(size) &&
+  const ok = again === text && (format === 1 || (format === 2 && kind === 'case')) && ['full', 'pair', 'case'].includes(kind) && code.test(party) && whole(generation) && whole(size) &&
     /^[0-9a-f]{64}$/.test(convention) && (other === undefined ? kind !== 'pair' : kind !== 'full' && code.test(other) && other !== party) &&
     (kind === 'case' ? /^[A-Z][A-Z0-9]{1,7}\/(?!0{64})[0-9a-f]{64}$/.test(inCase) : inCase === undefined)
   if (!ok) unusable('export.json', 'not the one form of its content')
@@ -161,7 +161,7 @@ function * records (name, b) {
 function headerOf (head) {
   if (head.kind === 'pair') return ['hotline pair bundle/1', head.party, head.with, head.generation, head.size]
   const [party, id] = head.case.split('/')
-  return ['hotline case bundle/1', head.party, head.with ?? null, head.generation, head.size, [party, new Uint8Array(Buffer.from(id, 'hex'))]]
+  return [`hotline case bundle/${head.format}`, head.party, head.with ?? null, head.generation, head.size, [party, new Uint8Array(Buffer.from(id, 'hex'))]]
 }
 
 function * bundleLeaves (dir, name, head) {
