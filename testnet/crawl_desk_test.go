@@ -1,10 +1,13 @@
 package testnet
 
 import (
+	"archive/zip"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"net/http"
 	"net/url"
@@ -88,6 +91,11 @@ func (b *browser) open(path string, values url.Values) *page {
 	text, err := io.ReadAll(answer.Body)
 	b.c.must(err)
 	p := &page{path: answer.Request.URL.Path, text: string(text)}
+	if archive, err := zip.NewReader(bytes.NewReader(text), int64(len(text))); err == nil {
+		index, err := fs.ReadFile(archive, "index.html") // of a saved case
+		b.c.must(err)
+		p.text = string(index)
+	}
 	if answer.Header.Get("Content-Disposition") != "" || strings.HasPrefix(path, "/print/") {
 		b.c.checkShowsLabel(path, p.text)
 		if strings.HasPrefix(path, "/print/") {

@@ -102,6 +102,7 @@ XB-L1 ack $HELP
 const writingFiles = `
 XB-L1 show $ALERT --report case.html
 XB-L1 show $MORE --report mixed.html
+XB-L1 show $MORE --save mixed
 XB-L1 status --report night.html
 XB-L1 show $ALERT --format stix
 XB-L1 show $ALERT --format misp
@@ -110,6 +111,7 @@ XB-L1 show $MORE --format stix --case
 ?XB-L1 show $ALERT --format xarf --reporter CERT<abuse@cert.example>
 XB-L1 show $ALERT --disclose alert.json --yes
 XB-L1 show --disclosed alert.json
+XB-L1 show $ALERT --case --disclose texts --yes
 XB-L1 question show $QUESTION --disclose positions --yes
 XB-L1 file save $EVIDENCE saved --wait
 XB-O1 contacts fetch
@@ -117,6 +119,7 @@ XB-O1 card --html
 XB-O1 card
 XB-A1 export log
 auditor dossier $ALERT --out dossier --disclose alert.json log
+auditor dossier $ALERT --out whole --disclose texts log
 auditor dossier --check dossier --html verified.html
 auditor dossier $QUESTION --out asked --disclose positions log
 auditor report --html report.html --disclose alert.json log

@@ -93,6 +93,12 @@ func TestReadingFailsOnAnOldAnswer(t *testing.T) {
 				t.Errorf("hotline %s --despite old-answer exits with %d:\n%s%s", l[1], code, stdout, stderr)
 			}
 		}
+		for _, option := range []string{" --save ", " --case --disclose "} {
+			code, stdout, stderr := run("XA-L1", "show "+id+option+t.TempDir())
+			if code != exitRefused || errorCodeIn(stderr) != cli.OldAnswer || !strings.Contains(stdout, `"cause": "stale"`) {
+				t.Errorf("hotline show%sexits with %d:\n%s%s", option, code, stdout, stderr)
+			}
+		}
 		lists := t.TempDir()
 		run("XA-L1", "networks fetch "+lists)
 		if written, _ := os.ReadDir(lists); len(written) > 0 {

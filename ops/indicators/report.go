@@ -59,6 +59,9 @@ type Report struct {
 	// a newer version with the same ids, which detects nothing.
 	Retracted time.Time
 
+	// TitlePrefix marks every heading of an export from a desk for practice.
+	TitlePrefix string `json:",omitzero"`
+
 	Ticket  string // Ticket is the author's own reference number for the incident.
 	Typed   []hotline.Indicator
 	Traffic hotline.Traffic
@@ -182,9 +185,9 @@ func (r *Report) modifiedTime(timestampResolution time.Duration) time.Time {
 // title returns Title, marked if the report is retracted.
 func (r *Report) title() string {
 	if r.Retracted.IsZero() {
-		return r.Title
+		return r.TitlePrefix + r.Title
 	}
-	return "RETRACTED: " + r.Title
+	return r.TitlePrefix + "RETRACTED: " + r.Title
 }
 
 // description returns Text, and says so if the observations are incomplete.

@@ -164,6 +164,7 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, undated values.U
 		x.Description = strings.ToUpper(word) + ", take no action. " + x.Description
 		x.Tags = append(x.Tags, "status:"+word)
 	}
+	x.Description = r.TitlePrefix + x.Description
 	x.setCategoryAndType(incident)
 	return x
 }

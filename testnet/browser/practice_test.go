@@ -128,12 +128,9 @@ func (p *trainee) checkDownload() {
 	p.t.Helper()
 	const export = `a[href^="/export/"]`
 	p.await(export)
-	name := eval[string](p.page, `new Promise((done) => {
-		navigation.addEventListener('navigate', (e) => done(e.downloadRequest), { once: true });
-		setTimeout(done, 20000, 'no download');
-		document.querySelector('`+export+`').click();
-	})`)
-	if !strings.HasPrefix(name, "practice-hotline-") {
+	name := eval[string](p.page, `fetch(document.querySelector('`+export+`').href)
+		.then((answer) => answer.headers.get('Content-Disposition'))`)
+	if !strings.Contains(name, "filename=PRACTICE-hotline-") {
 		p.t.Errorf("the export is saved as %q", name)
 	}
 }

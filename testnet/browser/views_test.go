@@ -35,7 +35,7 @@ var ids = regexp.MustCompile(`[0-9a-f]{16,}|sheet/[A-Z2-7]+|week=[0-9-]+`)
 const maxViews = 60
 
 // links returns the paths of the views to which a page links.
-const links = `[...document.querySelectorAll(':is(main, nav) a[href^="/"]:not([download], [href^="/export/"], [href^="/print/"], [href^="/figures"])')]
+const links = `[...document.querySelectorAll(':is(main, nav) a[href^="/"]:not([download], [href^="/export/"], [href^="/print/"], [href^="/save/"], [href^="/figures"])')]
 	.map((a) => a.getAttribute('href'))`
 
 // walk crawls the console's links from a path, following only paths that match, and returns one

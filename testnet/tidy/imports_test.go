@@ -20,7 +20,7 @@ var floors = map[string][]string{
 	// package officer itself.
 	"ops/officer/": {"seq", "prose", "fault", "glean", "history", "form", "home", "kept", "compose",
 		"exercise", "guide", "words", "review", "board", "query", "courier", "archive", "search", "cases", "unlock",
-		".", "flood", "figures", "card", "terminal", "report", "console"},
+		".", "flood", "figures", "card", "terminal", "report", "saved", "console"},
 }
 
 // testAids count as part of testnet, so that no other program links them.

@@ -13,5 +13,6 @@
 //	subjects.go      the statements that a form can be about
 //	export.go        a case for other tools; spare*.go marks what must not be blocked
 //	report*.go       the printed reports
+//	whole*.go        all of one case, to save or to disclose
 //	picture.go       the weekly situation picture
 package cases

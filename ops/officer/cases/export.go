@@ -38,6 +38,7 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
 	r := history.ReportOf(st, body)
+	r.TitlePrefix = s.Settings.TitlePrefix()
 	if v.Item.Retracted == nil && st.InCase() != nil {
 		c, err := s.historyWithOrigins(ctx, *st.InCase())
 		if err != nil {

@@ -416,21 +416,29 @@ func (s *Reader) finishReport(ctx context.Context, r *board.Report, status *desk
 		}
 	}
 	for _, e := range entries {
-		if e == nil {
-			continue
+		if e != nil {
+			s.tightenByEntry(r, e)
 		}
-		r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: e.Statement, Body: e.Body}).Label())
-		if e.Header.Kind.Rules().Class == hotline.ByOfficers && s.Verify(e.Statement) != nil {
-			r.Unproven = append(r.Unproven, e.ID)
-		}
-		r.Unproven = append(r.Unproven, s.unprovenExcerpts(e.Body)...)
 	}
 	if r.Notes {
-		r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
+		r.TLP = hotline.StrictestTLP(r.TLP, notesLabel)
 	}
 	r.Stale = query.CheckCurrent(ctx) != nil
 	r.Open.Stale = r.Open.Stale || r.Stale
 	return nil
+}
+
+// notesLabel is the label of our internal notes, which never leave our own party.
+const notesLabel = hotline.TLPAmberStrict
+
+// tightenByEntry makes a report's label as strict as that of a statement, and notes the signatures
+// in it that do not verify.
+func (s *Reader) tightenByEntry(r *board.Report, e *words.Entry) {
+	r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: e.Statement, Body: e.Body}).Label())
+	if e.Header.Kind.Rules().Class == hotline.ByOfficers && s.Verify(e.Statement) != nil {
+		r.Unproven = append(r.Unproven, e.ID)
+	}
+	r.Unproven = append(r.Unproven, s.unprovenExcerpts(e.Body)...)
 }
 
 // addTasksAndLabels sets Ours and Theirs from the list of a report, and makes the report's label as

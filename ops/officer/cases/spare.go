@@ -56,6 +56,7 @@ func (s *Reader) reportsOf(ctx context.Context, c *history.Case, accept func(*ho
 		if i < 0 {
 			continue
 		}
+		reports[i].TitlePrefix = s.Settings.TitlePrefix()
 		if err := s.addSpared(ctx, &e.InboxItem, e.Statement, &reports[i]); err != nil {
 			return nil, err
 		}

@@ -1,12 +1,14 @@
 package console
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/console/internal/session"
@@ -92,6 +94,9 @@ func TestDestroyedTextLeavesTheDesk(t *testing.T) {
 		return !strings.Contains(b.Browser.Get("/cases").Text, secret)
 	})
 	b.checkForgotten(paths)
+	if w, _ := b.saveToFolder("L1", *st.InCase(), codebook.English); !slices.Equal(causesOf(w), []string{"text key-destroyed"}) {
+		t.Errorf("the saved case lacks %v", w.Gaps)
+	}
 
 	b.XA.Sealing = sealing
 	b.Group.Take(b.XB.Text(b.Time(), "XA", "Good morning"))

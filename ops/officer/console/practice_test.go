@@ -55,3 +55,37 @@ func TestDeskWithARealConventionIsNotMarked(t *testing.T) {
 	b.run(practice, actual)
 	b.Browser.Get("/").Has(`id="view"`).Lacks("PRACTICE")
 }
+
+// Promise: each download of a desk for practice says so in its name, and in its title if it has
+// one. No download of a real desk does.
+func TestDownloadsOfAPracticeDeskAreMarked(t *testing.T) {
+	t.Parallel()
+	for _, isPractice := range []bool{true, false} {
+		parties := newParties(t, hotline.Suite2)
+		parties.Group = parties.startGroup()
+		s := parties.session(parties.Group, "L1")
+		if isPractice {
+			parties.markPractice(s, parties.XA.Convention.ID.String())
+		}
+		parties.run(s)
+		b := parties.withCase()
+		export := "/export/hotline/" + b.Group.Statements()[0].ID.String()
+		b.Group.Take(b.XA.By(b.XA.Header(hotline.KindLadder, b.Time()), b.XA.Watches(1, b.Time()), "A1"))
+		file := "/file/hotline/" + b.show(b.sealFile("log", "a line")).String()
+
+		hasTitle := map[string]bool{export + "/stix": true, export + "/misp": true, export + "/misp?case": true,
+			export + "/stix?case": true, "/rota/hotline?save=ics": true,
+			export + "/csv?case": false, "/rota/hotline?save=csv": false, "/figures?format=csv": false, file: false}
+		for path, titled := range hasTitle {
+			name, content := b.fetchDownload(path)
+			if strings.HasPrefix(name, "PRACTICE-") != isPractice ||
+				strings.Contains(string(content), "PRACTICE: ") != (isPractice && titled) {
+				t.Errorf("%s is saved as %s:\n%s", path, name, content)
+			}
+		}
+		name, files := b.saveAtDesk(b.id)
+		if strings.HasPrefix(name, "PRACTICE-") != isPractice || strings.Contains(files["index.html"], ">PRACTICE<") != isPractice {
+			t.Errorf("the case is saved as %s", name)
+		}
+	}
+}

@@ -303,8 +303,12 @@ func decryptSealedFile(to io.Writer, sealed io.Reader, f *hotline.File) error {
 	return err
 }
 
-// longestName limits, in characters, the part of a saved file's name that comes from its author.
-const longestName = 60
+// The limits of the part of a saved file's name that comes from its author. File systems allow 255
+// bytes in all.
+const (
+	longestName      = 60 // characters
+	longestNameBytes = 200
+)
 
 // SafeName returns a safe local name for a file from another party: the statement's short id, then
 // the author's name with everything but letters, digits, dots and hyphens replaced.
@@ -316,7 +320,10 @@ func SafeName(st *hotline.Statement, f *hotline.File) string {
 		return '_'
 	}, f.Name))
 	// Truncate at the front, to keep the extension.
-	return st.ID.Short() + "-" + string(clean[max(0, len(clean)-longestName):])
+	for len(clean) > longestName || len(string(clean)) > longestNameBytes {
+		clean = clean[1:]
+	}
+	return st.ID.Short() + "-" + string(clean)
 }
 
 // When evidence travels in an envelope, its encrypted attachment travels with it as a separate file

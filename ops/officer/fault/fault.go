@@ -234,8 +234,9 @@ const (
 	CodeFile        hotline.Code = "file"
 	CodeKey         hotline.Code = "key"
 	CodeStopped     hotline.Code = "stopped"
-	CodeRepeated    hotline.Code = "repeated" // a likely duplicate; asking again sends it anyway
-	CodeLocked      hotline.Code = "locked"   // the sitting is over, so the agent signs no statement
+	CodeRepeated    hotline.Code = "repeated"   // a likely duplicate; asking again sends it anyway
+	CodeLocked      hotline.Code = "locked"     // the sitting is over, so the agent signs no statement
+	CodeIncomplete  hotline.Code = "incomplete" // only a part was done, and that part stands
 	CodeExists      hotline.Code = "exists"
 	CodePassphrase  hotline.Code = "passphrase"
 	CodeUnreachable hotline.Code = "unreachable"

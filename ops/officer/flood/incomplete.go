@@ -11,9 +11,6 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// codeIncomplete is the code of an act that has drafted only a part of what its log shows.
-const codeIncomplete hotline.Code = "incomplete"
-
 // SetDoubtsAside lets [Prepare] go on without the lines in doubt, for a caller that cannot ask. So
 // one forged header holds back no request. The caller must then report [Plan.Incomplete].
 func (l *Log) SetDoubtsAside() {
@@ -88,7 +85,7 @@ func (p *Plan) Incomplete() error {
 	if causes == nil {
 		return nil
 	}
-	return fault.Refuse(codeIncomplete, strings.Join(steps, "; "), "a part is not drafted: %s", strings.Join(causes, "; "))
+	return fault.Refuse(fault.CodeIncomplete, strings.Join(steps, "; "), "a part is not drafted: %s", strings.Join(causes, "; "))
 }
 
 // isHeldBack reports whether an earlier request surely lacks some of an item's sources. The list of

@@ -16,6 +16,18 @@ import (
 // home to the next. A copy of this file names another convention, and marks nothing.
 const PracticeFile = "practice.txt"
 
+// PracticeMark begins the name and the title of a file from a desk for practice. Like EXERCISE, it
+// is the same in every language.
+const PracticeMark = "PRACTICE"
+
+// TitlePrefix returns what begins the title of a file for another program, or "" at a real desk.
+func (s *Settings) TitlePrefix() string {
+	if s.IsPractice {
+		return PracticeMark + ": "
+	}
+	return ""
+}
+
 // isPractice reports whether a home is marked for this convention. In doubt, a desk is real.
 func isPractice(home string, convention hotline.ID) bool {
 	const maxSize = 256

@@ -18,13 +18,18 @@ func (s *Log) IsFileRetracted(ctx context.Context, st *hotline.Statement) (bool,
 	if err != nil {
 		return false, err
 	}
+	return IsFileRetractedIn(c, st), nil
+}
+
+// IsFileRetractedIn is [Log.IsFileRetracted] for a case that has been read.
+func IsFileRetractedIn(c *history.Case, st *hotline.Statement) bool {
 	h, e := &st.Header, c.Find(st.ID)
 	if e != nil && history.IsSourceList(h, e.Body) {
 		sample := c.File.Find(*h.Re)
 		isTakenBack := sample != nil && sample.From == h.From && history.IsTakenBack(c.File, sample)
 		if isTakenBack || c.File.Retraction(h.From, *h.Re) != nil {
-			return true, nil
+			return true
 		}
 	}
-	return c.File.Retraction(h.From, st.ID) != nil, nil
+	return c.File.Retraction(h.From, st.ID) != nil
 }

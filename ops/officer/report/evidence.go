@@ -54,22 +54,25 @@ func ticketOf(body hotline.Body) string {
 func (p *page) exhibitLines(own *board.ReportCase) (lines []line) {
 	for _, c := range withItsFlood(own) {
 		for _, e := range entriesOf(&c) {
-			evidence, ok := e.Body.(*hotline.Evidence)
-			if !ok {
-				continue
+			if _, ok := e.Body.(*hotline.Evidence); ok {
+				lines = append(lines, p.exhibitLine(e, isTakenBack(&c, e)))
 			}
-			l := line{Time: minute(e.Time()), Lead: p.Isolate((&saying{from: e.Header.From, to: e.Header.To}).Route())}
-			if isTakenBack(&c, e) {
-				l.Text, l.Grave = p.Word(codebook.Stages, "retracted"), true
-			}
-			l.Text = join(l.Text, p.Formatter.Label("obtained")+": "+p.Fact("obtained", int(evidence.Obtained)))
-			if f := evidence.File; f != nil {
-				label := hotline.StrictestTLP(e.Label(), f.TLP)
-				l.Text = join(l.Text, p.Isolate(prose.Bytes(f.Size)), p.Isolate(label.String()), p.Isolate("SHA-256 "+f.Hash.String()))
-				l.Words = prose.OneLine(f.Name)
-			}
-			lines = append(lines, l)
 		}
 	}
 	return lines
+}
+
+func (p *page) exhibitLine(e *words.Entry, isRetracted bool) line {
+	evidence := e.Body.(*hotline.Evidence)
+	l := line{Time: minute(e.Time()), Lead: p.Isolate((&saying{from: e.Header.From, to: e.Header.To}).Route())}
+	if isRetracted {
+		l.Text, l.Grave = p.Word(codebook.Stages, "retracted"), true
+	}
+	l.Text = join(l.Text, p.Formatter.Label("obtained")+": "+p.Fact("obtained", int(evidence.Obtained)))
+	if f := evidence.File; f != nil {
+		label := hotline.StrictestTLP(e.Label(), f.TLP)
+		l.Text = join(l.Text, p.Isolate(prose.Bytes(f.Size)), p.Isolate(label.String()), p.Isolate("SHA-256 "+f.Hash.String()))
+		l.Words = prose.OneLine(f.Name)
+	}
+	return l
 }

@@ -10,7 +10,8 @@
 // what the desk did not read, and the head of the brief says so. The exception is a report up to a
 // label: see [WriteUpTo].
 //
-// The page has no script, so that it can be kept as a file.
+// The page has no script, so that it can be kept as a file. [WriteWhole] writes that of a saved
+// case.
 //
 // Other programs use [example.org/hotline/ops/client].
 package report
@@ -39,11 +40,15 @@ import (
 var (
 	//go:embed report.html
 	layout string
+	//go:embed whole.html
+	wholeLayout string
 	//go:embed report.css
 	ownStyle string
 	style    = ownStyle + timeline.Style
 
-	pageTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(layout)) })
+	pageTemplate = sync.OnceValue(func() *template.Template {
+		return template.Must(template.Must(template.New("").Parse(layout)).Parse(wholeLayout))
+	})
 )
 
 // Policy returns the page's content security policy, which allows nothing but its own style, and
@@ -155,17 +160,7 @@ func newPage(r *board.Report, b *codebook.Book) (*page, error) {
 	p.writeSituations()
 	p.orderCases()
 	if r.Since == 0 {
-		c := &r.Cases[0]
-		p.Kind, p.Title = p.Text("report.case"), words.IsolateAddresses(p.title(c))
-		p.About = join(p.Status(c.Status)+" "+p.Precedence(c.Precedence), p.standing(c),
-			p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))
-		if t := p.flood(); t != nil {
-			p.Title, p.About = words.IsolateAddresses(t.Title), join(p.Status(c.Status)+" "+p.Precedence(t.Precedence), t.Route)
-		}
-		p.Tickets = p.ticketLines(c)
-		if c.Status != hotline.Actual {
-			p.Exercise = p.Status(c.Status)
-		}
+		p.nameCase(&r.Cases[0])
 	}
 	p.Warnings = p.warnings()
 	p.Brief = p.brief()
@@ -174,6 +169,20 @@ func newPage(r *board.Report, b *codebook.Book) (*page, error) {
 	var err error
 	p.Timeline, err = p.picture().Draw(b)
 	return p, err
+}
+
+// nameCase fills the head of the report of one case.
+func (p *page) nameCase(c *board.ReportCase) {
+	p.Kind, p.Title = p.Text("report.case"), words.IsolateAddresses(p.title(c))
+	p.About = join(p.Status(c.Status)+" "+p.Precedence(c.Precedence), p.standing(c),
+		p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))
+	if t := p.flood(); t != nil {
+		p.Title, p.About = words.IsolateAddresses(t.Title), join(p.Status(c.Status)+" "+p.Precedence(t.Precedence), t.Route)
+	}
+	p.Tickets = p.ticketLines(c)
+	if c.Status != hotline.Actual {
+		p.Exercise = p.Status(c.Status)
+	}
 }
 
 // orderCases puts the cases of the situations first, so that the brief reads in the order of their

@@ -14,8 +14,9 @@ import (
 // time now. All times are in UTC, as they were signed, so no reader's time zone rules can move a
 // watch. A watch keeps its UID in a later ladder as long as its start stays the same, and its
 // SEQUENCE is the ladder's number, so that a reader can tell which version is newer. uidSuffix
-// tells the ladders of different parties and seats apart.
-func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
+// tells the ladders of different parties and seats apart. titlePrefix begins the title of each
+// watch.
+func Calendar(l *hotline.Ladder, uidSuffix, titlePrefix string, now hotline.Time) []byte {
 	var b strings.Builder
 	line := func(format string, args ...any) { b.WriteString(foldLine(fmt.Sprintf(format, args...))) }
 	stamp := func(t hotline.Time) string { return t.Std().Format("20060102T150405Z") }
@@ -30,7 +31,8 @@ func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
 			line("DTSTAMP:%s", stamp(now))
 			line("DTSTART:%s", stamp(w.From))
 			line("DTEND:%s", stamp(w.Until))
-			line("SUMMARY:%s", escapeText.Replace(strings.Join(l.OnCall([]string{r.Name}, w.From), ", ")+" ("+r.Name+")"))
+			onCall := strings.Join(l.OnCall([]string{r.Name}, w.From), ", ")
+			line("SUMMARY:%s", escapeText.Replace(titlePrefix+onCall+" ("+r.Name+")"))
 			line("TRANSP:TRANSPARENT") // The watches of others must not make the reader busy.
 			line("END:VEVENT")
 		}

@@ -36,7 +36,7 @@ func TestCalendarKeepsTheWatchesAcrossAClockChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := ladder.Calendar(l, "xa", now)
+	file := ladder.Calendar(l, "xa", "", now)
 	if bytes.Count(file, []byte("TRANSP:TRANSPARENT")) != bytes.Count(file, []byte("BEGIN:VEVENT")) {
 		t.Error("a watch makes the reader of the calendar busy")
 	}

@@ -4,7 +4,6 @@ const band = /** @type {HTMLElement} */ (document.getElementById('practice'));
 const coach = /** @type {HTMLElement} */ (document.getElementById('coach'));
 const view = /** @type {HTMLElement} */ (document.getElementById('view'));
 const retryPause = 2000; // ms
-const savingTime = 60000; // ms for which the browser can read a download
 
 /** @typedef {HTMLElement & {value?: string, labels?: NodeListOf<HTMLElement>}} Control */
 
@@ -103,25 +102,6 @@ async function copyLog(hint) {
 }
 
 /**
- * Saves a download under a name that begins with "practice-", since its content says ACTUAL.
- * @param {string} address
- */
-async function saveAsPractice(address) {
-  const answer = await fetch(address).catch(() => null);
-  const disposition = answer?.headers.get('Content-Disposition');
-  if (!answer || !disposition) {
-    location.assign(address); // The desk says why there is no file.
-    return;
-  }
-  const [, encoded, plain] = /filename(?:\*=utf-8''(.*)|="?([^"]*))/.exec(disposition) ?? [];
-  const link = document.createElement('a');
-  link.download = 'practice-' + (plain ?? decodeURIComponent(encoded));
-  link.href = URL.createObjectURL(await answer.blob());
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), savingTime);
-}
-
-/**
  * Says whether the practice has ended.
  * @param {boolean} hasEnded
  */
@@ -169,12 +149,6 @@ document.addEventListener('stopped', renew);
 document.addEventListener('scroll', locate, { capture: true, passive: true });
 addEventListener('resize', locate);
 view.addEventListener('input', point);
-view.addEventListener('click', (event) => {
-  const link = event.target instanceof Element && event.target.closest('a[download], a[href^="/export/"]');
-  if (!(link instanceof HTMLAnchorElement)) return;
-  event.preventDefault();
-  saveAsPractice(link.href);
-});
 new MutationObserver(point).observe(view, { subtree: true, childList: true, attributes: true });
 
 coach.addEventListener('click', ({ target }) => {

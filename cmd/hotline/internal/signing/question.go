@@ -2,17 +2,13 @@ package signing
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/export"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/query"
@@ -33,10 +29,17 @@ func newQuestionCmd(a *cli.App, ask *cobra.Command) *cobra.Command {
 	disclose := show.Flags().String("disclose", "",
 		"write the question, its positions and its tally into this new folder, for hotline-audit")
 	yes := show.Flags().Bool("yes", false, "with --disclose: do not ask")
+	wholeCase := show.Flags().Bool("case", false, "with --disclose: every text of the question's case, also its evidence")
 	show.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		if *wholeCase && *disclose == "" {
+			return cli.NewUsageError("--case applies only to --disclose DIR: leave it out")
+		}
 		_, st, asks, count, err := s.Reader().CountQuestion(ctx, args[0])
 		if err != nil {
 			return err
+		}
+		if *wholeCase {
+			return viewing.DiscloseCase(ctx, s, st.ID.String(), *disclose, *yes)
 		}
 		if *disclose != "" {
 			return discloseQuestionAndPositions(ctx, s, count, *disclose, *yes)
@@ -76,29 +79,8 @@ func discloseQuestionAndPositions(ctx context.Context, s *cli.Session, n *hotlin
 	for _, t := range n.Tallies {
 		ids = append(ids, t.Statement)
 	}
-	statements, files := make([]*hotline.Statement, len(ids)), make([][]byte, len(ids))
-	for i, id := range ids {
-		v, st, err := s.Connection().Find(ctx, id)
-		if err != nil {
-			return err
-		}
-		statements[i], files[i] = st, export.Disclose(st.Raw, v.Blind, v.Body).Encode()
-	}
-	label, err := viewing.ConfirmDisclosure(s, dir, yes, statements...)
-	if err != nil {
-		return err
-	}
-	if err := os.Mkdir(dir, 0o700); err != nil {
-		return err
-	}
-	for i, id := range ids {
-		if err := keys.Write(filepath.Join(dir, id+".json"), files[i]); err != nil {
-			return err
-		}
-	}
-	return s.PrintJSONOrTextf(map[string]any{"disclosed": ids, "folder": dir, "tlp": label.String()},
-		"%s holds the texts of %d statements; hotline-audit question EXPORT --disclose %s counts them\n",
-		dir, len(ids), strict.Shell(dir))
+	return viewing.DiscloseStatements(ctx, s, ids, dir, yes,
+		"hotline-audit question EXPORT --disclose "+strict.Shell(dir)+" counts them")
 }
 
 // maxQuestionsListed limits how many questions are listed.

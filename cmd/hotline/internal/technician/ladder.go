@@ -265,7 +265,7 @@ func printCalendar(a *cli.App, l *hotline.Ladder, seat string) error {
 	}
 	party, _, _ := strings.Cut(l.Rotas[0].People[0], "-") // a role name begins with its party
 	owner := strings.ToLower(strings.TrimSuffix(party+"."+seat, "."))
-	_, err := a.Out.Write(ladder.Calendar(l, owner, a.NowMillis()))
+	_, err := a.Out.Write(ladder.Calendar(l, owner, "", a.NowMillis()))
 	return err
 }
 

@@ -3,6 +3,8 @@ package viewing
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
@@ -21,14 +23,37 @@ import (
 	"example.org/hotline/ops/party/ceremony"
 )
 
-// ConfirmDisclosure names the author and the label of each statement whose body is about to be
-// written to path, and returns the strictest label. At a terminal the officer must confirm. A
-// script needs yes for another state's words under a label that forbids passing them on: its
-// command line names the statement, but that state has chosen the label.
-func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.Statement) (label hotline.TLP, err error) {
+// disclosure is the content of a file with which a third person can verify one statement's body.
+type disclosure struct {
+	*export.Disclosure
+	of *hotline.Statement
+}
+
+func newDisclosure(v *desk.ShowView, st *hotline.Statement, withhold *redactionFlags) (disclosure, error) {
+	if len(v.Blind) != 32 {
+		return disclosure{}, fault.Refuse(hotline.CodeUnreadable,
+			"ask an officer whose role reads bodies: hotline documents lists the roles",
+			"there is no sealed body to disclose: %s", prose.OneLine(v.Unreadable))
+	}
+	if _, err := history.OpenBody(st, v.Body, v.Blind); err != nil {
+		return disclosure{}, err
+	}
+	d, err := export.Disclose(st.SealedPart().Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
+	if err != nil {
+		return disclosure{}, cli.NewUsageError("%v", err)
+	}
+	return disclosure{d, st}, nil
+}
+
+// confirmDisclosure names each text that is about to be written to path, with its author and its
+// label, and returns the strictest label. At a terminal the officer must confirm. A script needs
+// yes for another state's words under a label that forbids passing them on: its command line names
+// the statement, but that state has chosen the label.
+func confirmDisclosure(s *cli.Session, path string, yes bool, list ...disclosure) (label hotline.TLP, err error) {
 	p := s.NewPrinter(s.Err)
 	var lines []string
-	for _, st := range list {
+	for _, d := range list {
+		st := d.of
 		isRestricted := st.Header.From != s.Party() && !cmp.Or(st.Label(), hotline.TLPAmber).MayPassOn()
 		if isRestricted && !yes && !s.IsInteractive() {
 			return 0, fault.Refuse(fault.CodeStopped,
@@ -39,6 +64,10 @@ func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.S
 		if line := describeLabel(s.App, st.Header.From, st.Label()); !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
+	}
+	p.Line(p.Text("terminal.disclose-texts", "count", strconv.Itoa(len(list)), "tlp", label.String()))
+	for _, d := range list {
+		p.Line("  " + describeText(p, d.of))
 	}
 	cli.WriteWrappedText(p, append(lines, p.Book.Text("terminal.disclose-means"))...)
 	if yes || !s.IsInteractive() {
@@ -51,6 +80,17 @@ func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.S
 	return label, err
 }
 
+// describeText names a text without quoting it.
+func describeText(p *terminal.Sheet, st *hotline.Statement) string {
+	route := string(st.Header.From)
+	if to := st.Header.To; len(to) > 0 {
+		route += " → " + prose.JoinParties(to)
+	}
+	sealed := st.SealedPart()
+	return strings.Join([]string{p.Isolate(sealed.ID.Short()), p.Clock(sealed.Header.Issued), p.Isolate(route),
+		p.Kind(sealed.Header.Kind), p.Isolate(st.Label().String())}, "  ")
+}
+
 // describeLabel says whose words a file holds, and who may read them.
 func describeLabel(a *cli.App, author hotline.Party, label hotline.TLP) string {
 	b := a.ReaderCodebook()
@@ -60,20 +100,12 @@ func describeLabel(a *cli.App, author hotline.Party, label hotline.TLP) string {
 // writeDisclosure writes a file with which a third person can verify this statement's body.
 func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, path string, yes bool,
 	withhold *redactionFlags) error {
-	if len(v.Blind) != 32 {
-		return fault.Refuse(hotline.CodeUnreadable,
-			"ask an officer whose role reads bodies: hotline documents lists the roles",
-			"there is no sealed body to disclose: %s", prose.OneLine(v.Unreadable))
-	}
-	if _, err := history.OpenBody(st, v.Body, v.Blind); err != nil {
+	d, err := newDisclosure(v, st, withhold)
+	if err != nil {
 		return err
 	}
 	sealed := st.SealedPart()
-	d, err := export.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
-	if err != nil {
-		return cli.NewUsageError("%v", err)
-	}
-	label, err := ConfirmDisclosure(s, path, yes, st)
+	label, err := confirmDisclosure(s, path, yes, d)
 	if err != nil {
 		return err
 	}

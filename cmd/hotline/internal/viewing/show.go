@@ -23,9 +23,12 @@ const showHelp = "ID is the whole id, or at least 8 of its first digits if no ot
 	"The id of a case in which another party warns us stands for its warning.\n\n" +
 	"--report writes a report about the statement's case for a director: what happened, who said what, what is disputed or\n" +
 	"late, and what must be decided. Each sheet bears the strictest label of the case.\n\n" +
+	"--save writes the whole case into a new or empty folder, which a browser opens without Hotline: every text, file and\n" +
+	"note that you may read. If anything is missing, the folder names it, and the command fails with incomplete.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
 	"key. It names the author and the label first, and asks at a terminal. Elsewhere, another party's RED or\n" +
-	"AMBER+STRICT statement needs --yes.\n" +
+	"AMBER+STRICT statement needs --yes. With --case it writes every text of the case into a folder, our detection and\n" +
+	"assessment too, but no notes and no files. It fails with incomplete if a text stays sealed.\n" +
 	"--disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
 	"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
 	"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +
@@ -36,7 +39,7 @@ const showHelp = "ID is the whole id, or at least 8 of its first digits if no ot
 	"targets only if the inquiry allows passing them on, and is refused under TLP:RED and TLP:AMBER+STRICT."
 
 func newShowCmd(a *cli.App) *cobra.Command {
-	var disclose, disclosed, documents, format string
+	var save, disclose, disclosed, documents, format string
 	var wholeCase, yes bool
 	var abuse abuseOptions
 	var withhold redactionFlags
@@ -49,21 +52,27 @@ func newShowCmd(a *cli.App) *cobra.Command {
 	}
 	cmd.PreRunE = cli.NormalizeAndCheckIDs
 	cmd.ValidArgsFunction = a.NewIDCompleter(cli.NewestIDs)
-	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
+	cmd.Flags().StringVar(&save, "save", "", "write the whole case, with its files and notes, into this folder")
+	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file; with --case, to this folder")
 	cmd.Flags().BoolVar(&yes, "yes", false, "with --disclose: do not ask")
 	withhold.register(cmd)
 	printed.register(cmd, "the case")
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
 	cmd.Flags().StringVar(&documents, "documents", "", "with --disclosed: directory of the convention and directories")
 	cmd.Flags().StringVar(&format, "format", "", "print an alert or an inquiry for another tool: stix, misp, xarf or csv")
-	cmd.Flags().BoolVar(&wholeCase, "case", false, "with --format stix or misp: the whole case")
+	cmd.Flags().BoolVar(&wholeCase, "case", false, "with --disclose, or --format stix or misp: the whole case")
 	cmd.Flags().StringVar(&abuse.reporter, "reporter", "",
 		`with --format xarf: your team, as "CERT XA <abuse@cert.example>"; default: reporter in profile.toml`)
 	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
 	needs := func(args []string) query.Needs { return query.Needs{Cases: args, Notes: args, Origins: true} }
 	inLog := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
-		if printed.file != "" {
+		switch {
+		case printed.file != "":
 			return writeCaseReport(ctx, s, args[0], &printed)
+		case save != "":
+			return saveCase(ctx, s, args[0], save)
+		case disclose != "" && wholeCase:
+			return discloseCase(ctx, s, args[0], disclose, yes, &withhold)
 		}
 		v, st, err := s.Log().FindNamed(ctx, args[0])
 		if err != nil {
@@ -98,8 +107,11 @@ func newShowCmd(a *cli.App) *cobra.Command {
 		if format != "" && (!slices.Contains(formats, format) || disclose+disclosed != "") {
 			return cli.NewUsageError("--format: write stix, misp, xarf or csv, without --disclose and --disclosed")
 		}
-		if wholeCase && (format == "" || format == indicators.XARF) {
-			return cli.NewUsageError("--case applies only to --format stix, misp and csv")
+		if cmd.Flags().Changed("save") && (save == "" || printed.file+format+disclose+disclosed != "") {
+			return cli.NewUsageError("--save: name a folder, and ask for any other output separately")
+		}
+		if wholeCase && (format+disclose+save == "" || format == indicators.XARF) {
+			return cli.NewUsageError("--case applies only to --disclose, and to --format stix, misp and csv")
 		}
 		if format != indicators.XARF && abuse != (abuseOptions{}) {
 			return cli.NewUsageError("--reporter and --source apply only to --format xarf: leave them out")

@@ -1,7 +1,6 @@
 package read
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -41,7 +40,7 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
+	return &web.Response{Download: func(w http.ResponseWriter, _ *http.Request) {
 		defer os.RemoveAll(dir)
 		f, err := os.Open(saved.Path)
 		if err != nil {
@@ -49,7 +48,7 @@ func downloadFile(r *web.Request, i *session.Session) (*web.Response, error) {
 			return
 		}
 		defer f.Close()
-		web.SendAttachment(w, r, name, f)
+		r.SendAttachment(w, name, f)
 	}}, nil
 }
 
@@ -106,9 +105,7 @@ func downloadExport(r *web.Request, i *session.Session) (*web.Response, error) {
 	} else {
 		data, err = exportStatement(i, r.Context(), v, st, format)
 	}
-	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
-		web.SendAttachment(w, r, name, bytes.NewReader(data))
-	}}, err
+	return r.Attachment(name, data), err
 }
 
 // exportRound returns a statement's part of the table of its case, and a name for it. A later round

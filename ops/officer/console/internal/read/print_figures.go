@@ -3,7 +3,6 @@ package read
 import (
 	"bytes"
 	"maps"
-	"net/http"
 	"net/url"
 
 	"example.org/hotline/hotline/codebook"
@@ -33,9 +32,8 @@ func figuresView(r *web.Request) (*web.Response, error) {
 	if r.FormValue("format") == "csv" {
 		first, last := f.Days()
 		name := "response-times-" + f.Status.String() + "-" + first + "-" + last + ".csv"
-		return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
-			web.SendAttachment(w, r, name, bytes.NewReader(out.Bytes()))
-		}}, figures.WriteCSV(&out, f)
+		err := figures.WriteCSV(&out, f)
+		return r.Attachment(name, out.Bytes()), err
 	}
 	book := bookToPrintIn(r)
 	err = figures.WriteHTML(&out, f, book, figuresControls(f, name, book))

@@ -1,8 +1,6 @@
 package read
 
 import (
-	"bytes"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -83,13 +81,11 @@ func rotaView(r *web.Request, i *session.Session) (*web.Response, error) {
 	case "csv":
 		file = planner.WriteTable(p.Rota)
 	case "ics":
-		file = ladder.Calendar(p.Ladder.Ladder, owner, p.Now)
+		file = ladder.Calendar(p.Ladder.Ladder, owner, i.Settings.TitlePrefix(), p.Now)
 	default:
 		return calendarTemplate.Show(r.Text("rota.title"), newCalendar(p, r.PaginationOffset())), nil
 	}
-	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
-		web.SendAttachment(w, r, "rota-"+owner+"."+format, bytes.NewReader(file))
-	}}, nil
+	return r.Attachment("rota-"+owner+"."+format, file), nil
 }
 
 func newCalendar(p *web.RotaPage, skippedWeeks int) *calendar {

@@ -7,6 +7,7 @@
 //	cases.go, case*.go   the list of cases, and one case
 //	states.go, state.go  the list of parties, and the conversation with one
 //	statement.go         one statement or draft; download.go sends its file and its exports
+//	save.go              one case as a ZIP file
 //	hits.go              what the sensors have seen
 //	shift.go             the handover of the desk
 //	figures.go           the response times
@@ -36,6 +37,7 @@ func Routes() map[string]web.View {
 		"GET /cases":                             casesView,
 		"GET /case/{instrument}/{party}/{id}":    web.WithSession(caseView),
 		"GET /print/{instrument}/{party}/{id}":   web.WithSession(printCase),
+		"GET /save/{instrument}/{party}/{id}":    web.WithSession(downloadCase),
 		"GET /print/{instrument}":                web.WithSession(printShift),
 		"POST /print/{instrument}/{party}/{id}":  handleSummary,
 		"POST /print/{instrument}":               handleSummary,

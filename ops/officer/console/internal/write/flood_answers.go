@@ -6,7 +6,6 @@ import (
 	"compress/flate"
 	"io"
 	"maps"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -146,13 +145,7 @@ func (x *floodLog) proposeUrgencyLocked(self hotline.Party, attacks []board.Atta
 // floodProgress tells the script of a waiting page how far the log has been read.
 func floodProgress(r *request) (*web.Response, error) {
 	text := r.TranslateFormText("flood-progress", "count", strconv.FormatInt(r.signing.floods.lines.Load(), 10))
-	return download("progress.txt", []byte(text)), nil
-}
-
-func download(name string, content []byte) *web.Response {
-	return &web.Response{Download: func(w http.ResponseWriter, r *http.Request) {
-		web.SendAttachment(w, r, name, bytes.NewReader(content))
-	}}
+	return r.Attachment("progress.txt", []byte(text)), nil
 }
 
 // The names of the answers that are no part of an inquiry's form.

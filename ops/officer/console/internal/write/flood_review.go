@@ -197,7 +197,7 @@ func floodStateView(r *request) (*web.Response, error) {
 	l := p.Lines[n]
 	if r.URL.Query().Has("list") {
 		h := &hotline.Header{From: s.in.Party(), Status: p.Status}
-		return download(web.AttachmentName(h, r.Now(), p.Review.Label, "hotline-sources-"+string(l.Party)+".csv"), l.List()), nil
+		return r.Attachment(web.AttachmentName(h, r.Now(), p.Review.Label, "hotline-sources-"+string(l.Party)+".csv"), l.List()), nil
 	}
 	d := &floodStatePage{Party: l.Party, Back: s.path(), Label: p.Review.Label,
 		Traffic: words.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
@@ -220,7 +220,7 @@ func downloadNotSent(r *request) (*web.Response, error) {
 	if p.log == nil {
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	}
-	return download("hotline-not-sent.csv", p.plan.NotSent.File()), nil
+	return r.Attachment("hotline-not-sent.csv", p.plan.NotSent.File()), nil
 }
 
 // postedStates returns the ticked states. The list is not nil, which would tick all.
