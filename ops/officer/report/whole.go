@@ -181,8 +181,11 @@ func legibleRows(rows []words.Row) []words.Row {
 	for i := range rows {
 		row := &rows[i]
 		row.Value = legible(row.Value)
-		if row.Label == "observations" { // a table, which isolates would put out of line
-			row.Quote = prose.Legible(row.Quote)
+		if row.Label == "observations" {
+			headings, rest, _ := strings.Cut(prose.Legible(row.Quote), "\n")
+			// Without a left-to-right mark between them, Arabic headings would change places, and
+			// the target's would stand above the source.
+			row.Quote = betweenColumns.ReplaceAllString(headings, "\u200e$0") + "\n" + rest
 		} else {
 			row.Quote = quoteLines(row.Quote)
 		}
@@ -190,7 +193,10 @@ func legibleRows(rows []words.Row) []words.Row {
 	return rows
 }
 
-var betweenIsolates = regexp.MustCompile("[^\u2068\u2069]+")
+var (
+	betweenColumns  = regexp.MustCompile(` +→ +|  +`)
+	betweenIsolates = regexp.MustCompile("[^\u2068\u2069]+")
+)
 
 // legible is [prose.Legible] for a worded row. Its isolates are ours: no statement may have any.
 func legible(value string) string {

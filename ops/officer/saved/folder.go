@@ -3,6 +3,7 @@ package saved
 import (
 	"bufio"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -10,7 +11,6 @@ import (
 	"slices"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/ops/officer/fault"
 )
 
 // unfinishedPrefix begins the name of the folder in which all is written first. If the program is
@@ -29,8 +29,7 @@ func checkEntries(dir string, most int) error {
 		return nil
 	}
 	if info, statErr := os.Stat(dir); len(entries) > most || statErr == nil && !info.IsDir() {
-		return fault.Refuse(fault.CodeExists, "nothing is ever overwritten: name a new or an empty folder",
-			"%s exists, and is not an empty folder", dir)
+		return fmt.Errorf("%s is not an empty folder: %w", dir, fs.ErrExist)
 	}
 	return err
 }

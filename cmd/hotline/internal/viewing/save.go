@@ -80,6 +80,7 @@ func failIfPart(dir string, gaps []board.Gap) error {
 	if !slices.ContainsFunc(gaps, func(g board.Gap) bool { return g.Cause != board.CauseStale }) {
 		return nil
 	}
-	return fault.Refuse(fault.CodeIncomplete, "say so when you hand it over, or remove the causes and write a new folder",
+	return fault.Refuse(fault.CodeIncomplete,
+		"say so when you hand it over; hotline documents lists the roles, and hotline file list the files",
 		"%s holds only a part of the case", prose.OneLine(dir))
 }
