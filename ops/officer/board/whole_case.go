@@ -39,13 +39,13 @@ type CaseFile struct {
 
 // Gap is something of a case that was not read.
 type Gap struct {
-	What  GapKind  `json:"what"`
-	Cause GapCause `json:"cause"`
+	What  GapKind
+	Cause GapCause
 	// The other fields are those of the statement or the note, if the gap is a single one.
-	ID   hotline.ID   `json:"id,omitzero"`
-	Kind hotline.Kind `json:"-"`
-	From string       `json:"from,omitempty"` // a party, or the officer of a note
-	Time hotline.Time `json:"-"`
+	ID   hotline.ID
+	Kind hotline.Kind
+	From string // a party, or the officer of a note
+	Time hotline.Time
 }
 
 // GapKind says what is missing.

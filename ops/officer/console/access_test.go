@@ -94,7 +94,8 @@ func TestDestroyedTextLeavesTheDesk(t *testing.T) {
 		return !strings.Contains(b.Browser.Get("/cases").Text, secret)
 	})
 	b.checkForgotten(paths)
-	if w, _ := b.saveToFolder("L1", *st.InCase(), codebook.English); !slices.Equal(causesOf(w), []string{"text key-destroyed"}) {
+	w, _ := b.saveToFolder("L1", *st.InCase(), codebook.English)
+	if !slices.Equal(causesOf(w), []string{"text key-destroyed"}) {
 		t.Errorf("the saved case lacks %v", w.Gaps)
 	}
 

@@ -84,7 +84,8 @@ func TestDownloadsOfAPracticeDeskAreMarked(t *testing.T) {
 			}
 		}
 		name, files := b.saveAtDesk(b.id)
-		if strings.HasPrefix(name, "PRACTICE-") != isPractice || strings.Contains(files["index.html"], ">PRACTICE<") != isPractice {
+		if strings.HasPrefix(name, "PRACTICE-") != isPractice ||
+			strings.Contains(files["index.html"], ">PRACTICE<") != isPractice {
 			t.Errorf("the case is saved as %s", name)
 		}
 	}

@@ -52,8 +52,10 @@ func (b *savedBed) sealFile(name, content string) (*hotline.File, []byte) {
 	b.must(err)
 	var sealed bytes.Buffer
 	b.must(seal.SealFile(&sealed, strings.NewReader(content), key))
-	return &hotline.File{Name: name, Hash: sha256.Sum256([]byte(content)), Size: uint64(len(content)), TLP: hotline.TLPAmber,
-		Sealed: &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}}, sealed.Bytes()
+	f := &hotline.File{Name: name, Hash: sha256.Sum256([]byte(content)), Size: uint64(len(content))}
+	f.TLP = hotline.TLPAmber
+	f.Sealed = &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}
+	return f, sealed.Bytes()
 }
 
 // show lets XB name a file. Our group gets the sealed bytes, unless they are nil.
@@ -122,7 +124,8 @@ func (b *bed) filesIn(folder fs.FS) map[string]string {
 		}
 		return err
 	}))
-	if listed := slices.Sorted(strings.Lines(files["SHA256SUMS"])); !slices.Equal(listed, slices.Sorted(slices.Values(sums))) {
+	listed := slices.Sorted(strings.Lines(files["SHA256SUMS"]))
+	if !slices.Equal(listed, slices.Sorted(slices.Values(sums))) {
 		b.Errorf("SHA256SUMS has %q, want %q", listed, sums)
 	}
 	return files

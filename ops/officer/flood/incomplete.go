@@ -85,7 +85,8 @@ func (p *Plan) Incomplete() error {
 	if causes == nil {
 		return nil
 	}
-	return fault.Refuse(fault.CodeIncomplete, strings.Join(steps, "; "), "a part is not drafted: %s", strings.Join(causes, "; "))
+	return fault.Refuse(fault.CodeIncomplete, strings.Join(steps, "; "),
+		"a part is not drafted: %s", strings.Join(causes, "; "))
 }
 
 // isHeldBack reports whether an earlier request surely lacks some of an item's sources. The list of

@@ -71,7 +71,8 @@ func (p *page) exhibitLine(e *words.Entry, isRetracted bool) line {
 	l.Text = join(l.Text, p.Formatter.Label("obtained")+": "+p.Fact("obtained", int(evidence.Obtained)))
 	if f := evidence.File; f != nil {
 		label := hotline.StrictestTLP(e.Label(), f.TLP)
-		l.Text = join(l.Text, p.Isolate(prose.Bytes(f.Size)), p.Isolate(label.String()), p.Isolate("SHA-256 "+f.Hash.String()))
+		l.Text = join(l.Text, p.Isolate(prose.Bytes(f.Size)), p.Isolate(label.String()),
+			p.Isolate("SHA-256 "+f.Hash.String()))
 		l.Words = prose.OneLine(f.Name)
 	}
 	return l

@@ -24,7 +24,7 @@ type disclosedFolder struct {
 	TLP       string          `json:"tlp"`
 	Texts     []disclosedText `json:"texts"`
 	Complete  bool            `json:"complete"`
-	Missing   []board.Gap     `json:"missing"`
+	Missing   []missingItem   `json:"missing"`
 }
 
 type disclosedText struct {
@@ -78,7 +78,8 @@ func discloseCase(ctx context.Context, s *cli.Session, statement, dir string, ye
 		}
 		isTaken[sealed.ID] = true
 		// Nearly every case has a message, so a refusal would make --withhold useless here.
-		if _, err := newDisclosure(e.Record, e.Statement, &redactionFlags{parts: withhold.parts, despite: true}); err != nil {
+		unguarded := &redactionFlags{parts: withhold.parts, despite: true}
+		if _, err := newDisclosure(e.Record, e.Statement, unguarded); err != nil {
 			gaps = append(gaps, board.GapIn(e, board.GapText, board.CauseOnlyWhole))
 			continue
 		}
@@ -94,7 +95,8 @@ func discloseCase(ctx context.Context, s *cli.Session, statement, dir string, ye
 		return fault.Refuse(hotline.CodeUnreadable, "hotline documents lists the roles that read bodies",
 			"no text of this case can be disclosed, so nothing was written")
 	}
-	then := fmt.Sprintf("hotline-audit dossier %s --out DIR EXPORT --disclose %s proves them", in.ID.Short(), strict.Shell(dir))
+	then := fmt.Sprintf("hotline-audit dossier %s --out DIR EXPORT --disclose %s proves them",
+		in.ID.Short(), strict.Shell(dir))
 	return writeDisclosures(ctx, s, list, gaps, dir, yes, then)
 }
 
@@ -127,7 +129,7 @@ func writeDisclosures(ctx context.Context, s *cli.Session, list []disclosure, ga
 	if query.CheckCurrent(ctx) != nil {
 		gaps = append(gaps, board.Gap{What: board.GapStatements, Cause: board.CauseStale})
 	}
-	result := disclosedFolder{Folder: dir, TLP: label.String(), Complete: gaps == nil, Missing: append([]board.Gap{}, gaps...)}
+	result := disclosedFolder{Folder: dir, TLP: label.String(), Complete: gaps == nil, Missing: missingItems(gaps)}
 	for _, d := range list {
 		sealed := d.of.SealedPart()
 		text := disclosedText{ID: sealed.ID.String(), Kind: sealed.Header.Kind.String(), From: d.of.Header.From,

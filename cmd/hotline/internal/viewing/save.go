@@ -15,14 +15,14 @@ import (
 
 // savedCase is the JSON of show --save.
 type savedCase struct {
-	Case       string      `json:"case"`
-	Folder     string      `json:"folder"`
-	TLP        string      `json:"tlp"`
-	Complete   bool        `json:"complete"`
-	Statements int         `json:"statements"`
-	Notes      int         `json:"notes"`
-	Files      []savedFile `json:"files"`
-	Missing    []board.Gap `json:"missing"`
+	Case       string        `json:"case"`
+	Folder     string        `json:"folder"`
+	TLP        string        `json:"tlp"`
+	Complete   bool          `json:"complete"`
+	Statements int           `json:"statements"`
+	Notes      int           `json:"notes"`
+	Files      []savedFile   `json:"files"`
+	Missing    []missingItem `json:"missing"`
 }
 
 type savedFile struct {
@@ -30,6 +30,25 @@ type savedFile struct {
 	Hash      string `json:"hash"`
 	Statement string `json:"statement"`
 	Retracted bool   `json:"retracted"`
+}
+
+type missingItem struct {
+	What  board.GapKind  `json:"what"`
+	Cause board.GapCause `json:"cause"`
+	ID    string         `json:"id,omitempty"`
+	From  string         `json:"from,omitempty"`
+}
+
+func missingItems(gaps []board.Gap) []missingItem {
+	list := []missingItem{}
+	for _, g := range gaps {
+		item := missingItem{What: g.What, Cause: g.Cause, From: g.From}
+		if !g.ID.IsZero() {
+			item.ID = g.ID.String()
+		}
+		list = append(list, item)
+	}
+	return list
 }
 
 // saveCase saves the case of a statement in a folder.
@@ -45,7 +64,7 @@ func saveCase(ctx context.Context, s *cli.Session, statement, dir string) error 
 
 	result := savedCase{Case: in.Key(), Folder: dir, TLP: w.TLP.String(), Complete: !w.IsPart(),
 		Statements: len(w.Statements), Notes: len(w.Cases[0].Notebook.Notes), Files: []savedFile{},
-		Missing: append([]board.Gap{}, w.Gaps...)}
+		Missing: missingItems(w.Gaps)}
 	for _, f := range w.Files {
 		if f.Path != "" {
 			result.Files = append(result.Files, savedFile{f.Path, f.Hash.String(), f.NamedBy.ID.String(), f.IsRetracted})

@@ -23,8 +23,8 @@ const showHelp = "ID is the whole id, or at least 8 of its first digits if no ot
 	"The id of a case in which another party warns us stands for its warning.\n\n" +
 	"--report writes a report about the statement's case for a director: what happened, who said what, what is disputed or\n" +
 	"late, and what must be decided. Each sheet bears the strictest label of the case.\n\n" +
-	"--save writes the whole case into a new or empty folder, which a browser opens without Hotline: every text, file and\n" +
-	"note that you may read. If anything is missing, the folder names it, and the command fails with incomplete.\n\n" +
+	"--save writes the whole case into a new or empty folder, which a browser opens without Hotline: every\n" +
+	"text, file and note that you may read. It names what is missing, and then fails with incomplete.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
 	"key. It names the author and the label first, and asks at a terminal. Elsewhere, another party's RED or\n" +
 	"AMBER+STRICT statement needs --yes. With --case it writes every text of the case into a folder, our detection and\n" +
@@ -53,7 +53,8 @@ func newShowCmd(a *cli.App) *cobra.Command {
 	cmd.PreRunE = cli.NormalizeAndCheckIDs
 	cmd.ValidArgsFunction = a.NewIDCompleter(cli.NewestIDs)
 	cmd.Flags().StringVar(&save, "save", "", "write the whole case, with its files and notes, into this folder")
-	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file; with --case, to this folder")
+	cmd.Flags().StringVar(&disclose, "disclose", "",
+		"write the body and its proof to this file; with --case, to this folder")
 	cmd.Flags().BoolVar(&yes, "yes", false, "with --disclose: do not ask")
 	withhold.register(cmd)
 	printed.register(cmd, "the case")

@@ -197,7 +197,8 @@ func floodStateView(r *request) (*web.Response, error) {
 	l := p.Lines[n]
 	if r.URL.Query().Has("list") {
 		h := &hotline.Header{From: s.in.Party(), Status: p.Status}
-		return r.Attachment(web.AttachmentName(h, r.Now(), p.Review.Label, "hotline-sources-"+string(l.Party)+".csv"), l.List()), nil
+		name := web.AttachmentName(h, r.Now(), p.Review.Label, "hotline-sources-"+string(l.Party)+".csv")
+		return r.Attachment(name, l.List()), nil
 	}
 	d := &floodStatePage{Party: l.Party, Back: s.path(), Label: p.Review.Label,
 		Traffic: words.NewTrafficTable(hotline.Traffic{Rows: l.Rows}, hotline.MaxTrafficRows, r.Now())}
