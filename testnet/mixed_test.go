@@ -78,7 +78,7 @@ func needCommit(t *testing.T, commit string) {
 
 // startMixed starts a network in which all nodes run the last release, except XB-1, which follows
 // the sensor.
-func startMixed(t *testing.T, suite uint64, terms hotline.Terms) *amendment {
+func startMixed(t *testing.T, suite uint64, terms hotline.Terms, changes ...func(*network.Options)) *amendment {
 	needCommit(t, network.LastRelease)
 	dir, ctx := t.TempDir(), t.Context()
 	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
@@ -89,8 +89,12 @@ func startMixed(t *testing.T, suite uint64, terms hotline.Terms) *amendment {
 	a.must(network.BuildWithEdits(ctx, current, nil, "hotline"))
 
 	begin := time.Now()
-	w, err := network.New(network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,
-		Suite: suite, Territory: network.SampleTerritory, Sensor: true})
+	options := network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,
+		Suite: suite, Territory: network.SampleTerritory, Sensor: true}
+	for _, change := range changes {
+		change(&options)
+	}
+	w, err := network.New(options)
 	a.must(err)
 	t.Cleanup(func() {
 		if t.Logf("%v after the build", time.Since(begin).Round(time.Second)); t.Failed() {

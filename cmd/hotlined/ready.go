@@ -58,7 +58,7 @@ func newReadyCmd(path *string) *cobra.Command {
 // describeReadiness returns the report for a terminal. It names the way back only after an upgrade.
 func describeReadiness(cfg *config.Config, report ready.Report) string {
 	if !wasLatelyUpgraded(cfg.Data) {
-		report.OldestRelease = ""
+		report.OldestRelease, report.NoWayBack = "", false
 	}
 	return report.String()
 }

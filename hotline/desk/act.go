@@ -161,7 +161,8 @@ func (c *Client) Expect(ctx context.Context, list ...*Request) {
 // isKept reports whether an act keeps the answer to the request.
 func (r *Request) isKept() bool {
 	return r.Status != nil || r.Duties != nil || r.Drafts != nil || r.Triage != nil || r.Inbox != nil ||
-		r.Show != nil || r.Ladder != nil || r.Ready != nil || r.Build != nil || r.Notes != nil
+		r.Show != nil || r.Ladder != nil || r.Ready != nil || r.Build != nil ||
+		r.Notes != nil && !r.Notes.All // a search has its own cache
 }
 
 func (r *Request) clone() (*Request, error) {

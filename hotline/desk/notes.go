@@ -19,6 +19,12 @@ type NotesRequest struct {
 	Newest bool `cbor:"3,keyasint,omitempty"`
 	// All asks for every note of every case.
 	All bool `cbor:"4,keyasint,omitempty"`
+
+	// Cases are listed by their newest note, the newest first. Limit ends the list after that many,
+	// but Newest still adds the cases with an open call or duty. After begins the list behind that
+	// case. A node of 0.13 refuses both as malformed.
+	Limit uint64          `cbor:"5,keyasint,omitempty"`
+	After *hotline.CaseID `cbor:"6,keyasint,omitempty"`
 }
 
 func (r *NotesRequest) check() error {

@@ -17,6 +17,9 @@ type waiting struct {
 	Notebooks []Notebook `cbor:",omitempty"`
 }
 
+// BackupSealingInfo is the context under which that part is encrypted to the group.
+var BackupSealingInfo = []byte(hotline.DomainBackup + "/waiting")
+
 // errSealed is returned when a backup's state is used as a snapshot without being opened first.
 var errSealed = errors.New("triage queue and drafts are sealed: open the backup first")
 

@@ -69,6 +69,10 @@ type Command struct {
 	By     string          `cbor:"20,keyasint,omitempty"`
 	Handed *hotline.Handed `cbor:"21,keyasint,omitempty"`
 	Note   []byte          `cbor:"22,keyasint,omitempty"` // a signed hotline.CaseNote
+	// KeepAll marks the second form of a Note, which drops no older notes. It is a field and not a
+	// type, because a node of 0.13 would skip an unknown type, and silently miss a call for the
+	// director. At an unknown field it stops.
+	KeepAll bool `cbor:"23,keyasint,omitempty"`
 
 	parts parts
 }

@@ -124,8 +124,8 @@ func (s *State) FillDrafts(n int) { s.working.Drafts = slices.Repeat(s.working.D
 
 // FillNotes gives a case n notes of one officer, and an open call, so that they are never dropped.
 func (s *State) FillNotes(id hotline.CaseID, n int, by string, at hotline.Time) {
-	s.working.Notebooks = append(s.working.Notebooks,
-		Notebook{Case: id, Call: new(DirectorCall), Notes: slices.Repeat([]KeptNote{{By: by, At: at}}, n)})
+	b := Notebook{Case: id, Call: new(DirectorCall), Notes: slices.Repeat([]KeptNote{{By: by, At: at}}, n)}
+	s.notes = newNoteIndex(append(slices.Collect(s.notes.oldestFirst()), b))
 }
 
 // FillTriage makes the triage queue n hits long.

@@ -10,11 +10,20 @@ import (
 // Limits on notes. A case and an officer have less room for texts than for changes of the owner,
 // and most for calls, so that much talk does not keep the director from being called.
 const (
-	maxNotes          = 4096 // in all cases
 	maxTextsOfCase    = 224
 	maxTextsOfOfficer = 256 // within noteQuotaSpan
 	noteReserve       = 16  // further notes for each higher act
 	noteQuotaSpan     = hotline.Time(24 * time.Hour / time.Millisecond)
+)
+
+// Limits on the notes of all cases.
+const (
+	// FirstFormNotes is the number from which a command without KeepAll drops old notes.
+	FirstFormNotes = 4096
+	// MaxNotes is the number from which texts are refused. With the reserves, that many notes of
+	// hotline.MaxCaseNote bytes still fit a snapshot and a backup.
+	MaxNotes         = 100_000
+	groupNoteReserve = 2_000 // further notes for each higher act
 )
 
 // Notebook holds the owner of a case and our officers' notes on it. It is working state: no
@@ -43,25 +52,16 @@ type DirectorCall struct {
 	Status hotline.Status
 }
 
-// Notebooks returns the notebooks of all cases, the one with the newest note last.
-func (s *State) Notebooks() []Notebook { return slices.Clone(s.working.Notebooks) }
+// KeepsAllNotes reports whether a command with KeepAll has been applied. No node of 0.13 can read
+// such a state.
+func (s *State) KeepsAllNotes() bool { return s.working.KeepsAllNotes }
 
-// Notebook returns the notebook of a case. It is empty if the case has no notes.
-func (s *State) Notebook(id hotline.CaseID) Notebook {
-	if i := s.working.findNotebook(id); i >= 0 {
-		return s.working.Notebooks[i]
-	}
-	return Notebook{Case: id}
-}
-
-// CalledCases returns the notebooks that have an open call.
-func (s *State) CalledCases() (list []Notebook) {
-	for i := range s.working.Notebooks {
-		if b := &s.working.Notebooks[i]; b.Call != nil {
-			list = append(list, *b)
-		}
-	}
-	return list
+// FitsFirstForm reports whether the next command may carry n without KeepAll: it would drop
+// nothing, and the group has not left that form behind.
+func (s *State) FitsFirstForm(n *hotline.SignedCaseNote) bool {
+	b := s.Notebook(n.Case)
+	needsNoRoom := n.Act == hotline.NoteEndsCall || b.Has(n.ID)
+	return !s.KeepsAllNotes() && (s.notes.count < FirstFormNotes || needsNoRoom)
 }
 
 // NodesKnowingNotes returns the nodes that had reported that they know notes when the newest note
@@ -77,10 +77,6 @@ func (b *Notebook) Has(id hotline.ID) bool {
 // case.
 func MayKeepNotes(o *hotline.Officer) bool {
 	return o.Has(hotline.Operator, hotline.Releaser, hotline.Liaison, hotline.Authority)
-}
-
-func (w *Working) findNotebook(id hotline.CaseID) int {
-	return slices.IndexFunc(w.Notebooks, func(b Notebook) bool { return b.Case == id })
 }
 
 func (s *State) verifyNote(c *Command) error {
@@ -102,6 +98,8 @@ func (r *commandRun) storeNote() error {
 		return err
 	}
 	s, w := r.s, &r.s.working
+	// Even a refused note has stopped any node that does not know its form.
+	w.KeepsAllNotes = w.KeepsAllNotes || r.c.KeepAll
 	b := s.Notebook(n.Case)
 	if b.Has(n.ID) {
 		return nil
@@ -116,8 +114,7 @@ func (r *commandRun) storeNote() error {
 	if err := r.makeRoomForNote(&b, n.Act, by); err != nil {
 		return err
 	}
-	b.Notes = append(b.Notes, KeptNote{ID: n.ID, Raw: slices.Clone(n.Raw), By: by, At: r.t})
-	w.Notebooks = append(slices.DeleteFunc(w.Notebooks, func(x Notebook) bool { return x.Case == n.Case }), b)
+	s.notes.add(b, KeptNote{ID: n.ID, Raw: slices.Clone(n.Raw), By: by, At: r.t})
 	w.NoteNodes = r.c.Voters
 	// At this event desks of every release read again, and do not ring. A call rings as a page.
 	r.addEffect(Effect{Type: Stop, Case: &n.Case, Status: n.Status, Time: r.c.Time, Text: n.Act.String() + " by " + by})
@@ -168,37 +165,45 @@ func (r *commandRun) applyNoteAct(b *Notebook, n *hotline.SignedCaseNote, by str
 	return nil
 }
 
-// makeRoomForNote refuses a note beyond the limits of its case or author. If the group is full, it
-// drops the notebook that has rested longest, among those of cases that need nothing any more.
+// makeRoomForNote refuses a note beyond the limits of its case, its author or the group.
 func (r *commandRun) makeRoomForNote(b *Notebook, act hotline.NoteAct, by string) error {
 	if act == hotline.NoteEndsCall {
 		return nil // there is at most one for each call, and it must be possible to stop the pages
 	}
-	w, all, own := &r.s.working, 0, 0
-	for i := range w.Notebooks {
-		for _, n := range w.Notebooks[i].Notes {
-			if all++; n.By == by && n.At > r.t-noteQuotaSpan {
-				own++
-			}
-		}
-	}
-	reserve := int(act-hotline.NoteWrites) * noteReserve
+	notes, rank := r.s.notes, int(act-hotline.NoteWrites)
+	own, reserve := notes.countWrittenAfter(by, r.t-noteQuotaSpan), rank*noteReserve
 	switch {
 	case len(b.Notes) >= maxTextsOfCase+reserve:
 		return hotline.Refuse(hotline.CodeTooLarge, "the case has %d notes, and takes no more", len(b.Notes))
 	case own >= maxTextsOfOfficer+reserve:
 		return hotline.Refuse(hotline.CodeBusy, "%s has written %d notes within a day: ask a colleague", by, own)
-	case all < maxNotes:
+	case !r.c.KeepAll:
+		return r.dropNotebookIfFull(b.Case, reserve)
+	case notes.count+len(notes.called) >= MaxNotes+rank*groupNoteReserve: // each open call will need its end
+		return hotline.Refuse(hotline.CodeTooLarge, "our nodes hold %d notes, and take no more: "+
+			"tell a technician, and telephone your colleague instead", notes.count)
+	}
+	return nil
+}
+
+// dropNotebookIfFull makes room as the first form of the command does. It drops the notebook that
+// has rested longest, among those of cases that need nothing any more. Only a leader of 0.13 lets
+// it come to that, but its commands must have the same effect on every node.
+func (r *commandRun) dropNotebookIfFull(spared hotline.CaseID, reserve int) error {
+	notes := r.s.notes
+	if notes.count < FirstFormNotes {
 		return nil
 	}
-	i := slices.IndexFunc(w.Notebooks, func(x Notebook) bool {
-		k := r.s.Case(x.Case)
-		return x.Case != b.Case && x.Call == nil && (k == nil || len(k.Duties) == 0)
-	})
-	if i >= 0 {
-		w.Notebooks = slices.Delete(w.Notebooks, i, i+1)
-	} else if all >= maxNotes+reserve {
-		return hotline.Refuse(hotline.CodeBusy, "the group holds %d notes, all on cases with open duties: settle some", all)
+	for b := range notes.oldestFirst() {
+		k := r.s.Case(b.Case)
+		if b.Case != spared && b.Call == nil && (k == nil || len(k.Duties) == 0) {
+			notes.drop(b)
+			return nil
+		}
+	}
+	if notes.count >= FirstFormNotes+reserve {
+		return hotline.Refuse(hotline.CodeBusy, "the group holds %d notes, all on cases with open duties: settle some",
+			notes.count)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package ledger_test
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -103,14 +104,14 @@ func TestNoteRefusals(t *testing.T) {
 		hotline.CodeNotOwed)
 	k.to = &k.state.Directory("XB").Directory
 	wantCode(t, "sealed to a peer", k.write("O1", text, "words"), hotline.CodeUnreadable)
-	if list := k.state.Notebooks(); len(list) > 0 {
+	if list := slices.Collect(k.state.Notebooks(nil)); len(list) > 0 {
 		t.Errorf("kept: %+v", list)
 	}
 }
 
 // Promise: notes are bounded for a case, an officer and the group, and yet the director can be
-// called and the call ended. A full group drops the notebook that has rested longest, but none with
-// an open call.
+// called and the call ended. In a full group the first form drops the notebook that has rested
+// longest, but none with an open call.
 func TestNotesAreBounded(t *testing.T) {
 	quick.Omit(t, "fills a limit")
 	k := newNoteTaker(t)
@@ -133,13 +134,13 @@ func TestNotesAreBounded(t *testing.T) {
 		wantCode(t, fmt.Sprint("case ", n), fill("O1", caseNumber(n), hotline.NoteAssigns, ""), hotline.CodeTooLarge)
 	}
 	all := 0
-	for _, b := range k.state.Notebooks() {
+	for b := range k.state.Notebooks(nil) {
 		all += len(b.Notes)
 	}
 	b := k.state.Notebook(called)
-	if all > 4096 || b.Call == nil || k.state.Notebook(caseNumber(1)).Notes != nil ||
+	if all > 4096 || all != k.state.NoteCount() || b.Call == nil || k.state.Notebook(caseNumber(1)).Notes != nil ||
 		k.state.Notebook(caseNumber(6)).Notes == nil {
-		t.Fatalf("%d notes in %d cases; the call: %v", all, len(k.state.Notebooks()), b.Call)
+		t.Fatalf("%d notes, counted as %d; the call: %v", all, k.state.NoteCount(), b.Call)
 	}
 	wantCode(t, "its end", k.write("A1", hotline.CaseNote{Case: called, Act: hotline.NoteEndsCall, Call: b.Call.Note}, ""), "")
 }
@@ -193,8 +194,8 @@ func TestNoteTellsTheDesks(t *testing.T) {
 	}
 }
 
-// Promise: an officer's notes count for a day. A full group drops the notebook that has rested
-// longest (SPEC §12.6 rule 7).
+// Promise: an officer's notes count for a day. In a full group the first form drops the notebook
+// that has rested longest (SPEC §12.6 rule 7).
 func TestOldNotesMakeRoom(t *testing.T) {
 	k := newNoteTaker(t)
 	write := func(post string, n int) hotline.Code {
@@ -206,5 +207,80 @@ func TestOldNotesMakeRoom(t *testing.T) {
 	wantCode(t, "after a day", write("O1", 3), "")
 	if n := len(k.state.Notebook(caseNumber(1)).Notes); n != 0 {
 		t.Errorf("the oldest notebook still has %d notes", n)
+	}
+}
+
+func (k *noteTaker) keep(post string, n hotline.CaseNote) hotline.Code {
+	c := k.sign(post, n, "words")
+	c.KeepAll = true
+	return k.state.Apply(c).Code
+}
+
+// Promise: the second form drops nothing. Until its first use the first form serves wherever it
+// drops nothing either, and a snapshot has no field that 0.13 would refuse.
+func TestSecondFormKeepsEveryNote(t *testing.T) {
+	k := newNoteTaker(t)
+	fits := func(c *ledger.Command) bool {
+		n, err := hotline.ParseCaseNote(c.Note)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return k.state.FitsFirstForm(n)
+	}
+	text := hotline.CaseNote{Case: caseNumber(3), Act: hotline.NoteWrites}
+	wantCode(t, "the oldest note", k.write("L1", hotline.CaseNote{Case: caseNumber(1), Act: hotline.NoteWrites}, "old"), "")
+	k.state.FillNotes(caseNumber(2), ledger.FirstFormNotes-2, "XA-O2", 1)
+	last := k.sign("O1", text, "the 4,096th")
+	if !fits(last) {
+		t.Fatal("the 4,096th note needs the second form")
+	}
+	wantCode(t, "the 4,096th note", k.state.Apply(last).Code, "")
+	end := k.sign("O1", hotline.CaseNote{Case: caseNumber(2), Act: hotline.NoteEndsCall, Call: hotline.ID{1}}, "")
+	if fits(k.sign("O1", text, "words")) || !fits(last) || !fits(end) {
+		t.Error("only a new note, and not a repeated one or the end of a call, needs the second form")
+	}
+	if b, err := k.state.Snapshot(); err != nil || bytes.Contains(b, []byte("KeepsAllNotes")) {
+		t.Errorf("the snapshot has the new field already: %v", err)
+	}
+
+	wantCode(t, "the next note", k.keep("O1", text), "")
+	b, err := k.state.Snapshot()
+	if err == nil {
+		k.state, err = ledger.RestoreState(b)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	var order []hotline.CaseID
+	for b := range k.state.Notebooks(nil) {
+		order = append(order, b.Case)
+	}
+	if !slices.Equal(order, []hotline.CaseID{caseNumber(3), caseNumber(2), caseNumber(1)}) ||
+		k.state.NoteCount() != ledger.FirstFormNotes+1 || len(k.state.CalledCases()) != 1 || fits(end) {
+		t.Errorf("%d notes in %v; the first form still fits: %t", k.state.NoteCount(), order, fits(end))
+	}
+}
+
+// Promise: at the limit of the group, texts are refused first and calls last. A call can still be
+// ended, and even the largest notes then fit a backup.
+func TestFullGroupStillCallsTheDirector(t *testing.T) {
+	k, in := newNoteTaker(t), caseNumber(1)
+	k.state.FillNotes(caseNumber(2), ledger.MaxNotes-2, "XA-O2", 1) // its open call counts as one more
+	text := hotline.CaseNote{Case: in, Act: hotline.NoteWrites}
+	owner := hotline.CaseNote{Case: in, Act: hotline.NoteAssigns}
+	wantCode(t, "the last text", k.keep("O1", text), "")
+	wantCode(t, "a further text", k.keep("O1", text), hotline.CodeTooLarge)
+	wantCode(t, "an owner", k.keep("O1", owner), "")
+	k.state.FillNotes(caseNumber(3), 3997, "XA-O2", 1)
+	wantCode(t, "a further owner", k.keep("O1", owner), hotline.CodeTooLarge)
+	wantCode(t, "the last call", k.keep("O1", hotline.CaseNote{Case: in, Act: hotline.NoteCalls}), "")
+	wantCode(t, "a further call", k.keep("O1", hotline.CaseNote{Case: caseNumber(4), Act: hotline.NoteCalls}),
+		hotline.CodeTooLarge)
+	end := hotline.CaseNote{Case: in, Act: hotline.NoteEndsCall, Call: k.state.Notebook(in).Call.Note}
+	wantCode(t, "the end of the call", k.keep("A1", end), "")
+
+	const perNote, restOfState = hotline.MaxCaseNote + 300, 128 << 20
+	if size := k.state.NoteCount()*perNote + restOfState; size > hotline.MaxBackupState {
+		t.Errorf("%d notes may make a state of %d bytes", k.state.NoteCount(), size)
 	}
 }

@@ -83,6 +83,7 @@ func (s *State) toSnapshot() *snapshot {
 		WitnessedAt: s.witnessedAt, Weighty: s.checkpointSize, Anchored: s.anchored, Vacated: s.amendedTo,
 		Passed: s.passed,
 	}
+	im.Working.Notebooks = slices.Collect(s.notes.oldestFirst())
 	if s.seatLadders != (seatLadders{}) {
 		im.SeatLadders = s.seatLadders[:]
 	}
@@ -184,6 +185,8 @@ func (im *snapshot) toState() (*State, error) {
 		im.Settling, im.Posts, im.House, im.Working
 	s.witnessedAt, s.checkpointSize, s.anchored, s.amendedTo, s.passed = im.WitnessedAt, im.Weighty,
 		im.Anchored, im.Vacated, im.Passed
+	s.notes = newNoteIndex(im.Working.Notebooks)
+	s.working.Notebooks = nil
 	copy(s.seatLadders[:], im.SeatLadders)
 	for _, c := range im.Witnessed {
 		s.witnessed[c.Party] = c

@@ -75,6 +75,7 @@ type State struct {
 	anchored    hotline.Time // time of the newest anchor in the log; 0: none
 
 	working Working
+	notes   *noteIndex
 
 	// Indexes and counts over the duties, cases and signing requests above, kept for speed.
 	heap           clockHeap             // timers of the open duties
@@ -110,6 +111,7 @@ func New() *State {
 		pagings:         map[uint64]*pageState{},
 		witnessed:       map[hotline.Party]Cosigned{},
 		keyUses:         map[keys.ID]hotline.KeyUse{},
+		notes:           newNoteIndex(nil),
 	}
 }
 

@@ -21,9 +21,11 @@ type Working struct {
 	// Suspensions is omitted from a snapshot while it is empty, so that older nodes can still read
 	// the snapshot.
 	Suspensions []Suspension `cbor:",omitempty"`
-	// Notebooks, by their newest note, and NoteNodes are omitted likewise.
-	Notebooks []Notebook `cbor:",omitempty"`
-	NoteNodes []string   `cbor:",omitempty"` // see State.NodesKnowingNotes
+	// Notebooks is ordered by their newest notes. Only a snapshot has it: a State has a noteIndex.
+	// It and the following fields are omitted likewise.
+	Notebooks     []Notebook `cbor:",omitempty"`
+	NoteNodes     []string   `cbor:",omitempty"` // see State.NodesKnowingNotes
+	KeepsAllNotes bool       `cbor:",omitempty"` // see State.KeepsAllNotes
 }
 
 // DraftItem is a statement that waits for its next author.

@@ -18,6 +18,22 @@ type Preview struct {
 	LocksOut bool `json:"locks_out"`
 	// Warning says if the directory drops voters that the group or a desk still needs.
 	Warning string `json:"warning,omitempty"`
+	// Unreadable is set by a node if the directory orders a sealing key destroyed.
+	Unreadable *Unreadable `json:"unreadable,omitempty"`
+}
+
+// Unreadable counts the cases of which texts, files or notes are lost with a sealing key.
+type Unreadable struct {
+	Cases   int  `json:"cases"`
+	AtLeast bool `json:"at_least,omitempty"` // a part of the log was not searched
+}
+
+func (u *Unreadable) String() string {
+	count := fmt.Sprint(u.Cases)
+	if u.AtLeast {
+		count = "at least " + count
+	}
+	return "cases whose texts, files or notes become unreadable: " + count
 }
 
 // Preview returns the changes and findings that would result if proposed replaced our current
@@ -66,6 +82,9 @@ func (p Preview) String() string {
 	var b strings.Builder
 	for _, line := range p.Changes {
 		fmt.Fprintf(&b, "    %s\n", printableSingleLine(line))
+	}
+	if p.Unreadable != nil {
+		fmt.Fprintf(&b, "    %s\n", p.Unreadable)
 	}
 	for _, f := range p.Findings {
 		fmt.Fprintf(&b, "    afterwards, %s: %s\n", f.Severity, printableSingleLine(f.Text))

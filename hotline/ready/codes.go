@@ -78,6 +78,8 @@ const (
 	addressUnconfirmed Code = "address-unconfirmed"
 	diskSlow           Code = "disk-slow"
 	nodeFar            Code = "node-far"
+	notesFill          Code = "notes-fill"
+	notesFull          Code = "notes-full"
 	LogDisputed        Code = "log-disputed"
 )
 
@@ -86,6 +88,8 @@ const (
 	newLadder = "have an authority change the rota at the desk, under Shift, or run hotline ladder submit FILE"
 	addKeys   = "carry the folder group from the party's folder to that node, and run sudo hotlined keys add group"
 	addPages  = "give every node the same [[page]] tables in hotlined.toml, then run sudo hotlined reload there"
+
+	fewerNotes = "tell the authority and the officers; no note can be removed, so ask the maintainers for a higher limit"
 )
 
 // clockCodes doubt the time of our group, by which keys and rotas are judged. The gravest is last.
@@ -145,6 +149,8 @@ var usual = map[Code]Finding{
 		Fix: "ask the officer, then run sudo hotlined address NAME CHANNEL=ADDRESS on a node, even if the address is the same"},
 	ConfigChanged: {Severity: Degraded,
 		Fix: "run hotlined check and hotlined test-page, then hotlined reload: it says if the node needs a restart"},
+	notesFill:  {Severity: Degraded, Fix: fewerNotes},
+	notesFull:  {Severity: Degraded, Fix: fewerNotes},
 	DiskFull:   {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
 	ClockWrong: {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
 	ClockJumped: {Severity: Degraded,

@@ -56,6 +56,10 @@ func (r Report) String() string {
 		fmt.Fprintf(&b, "\ngoing back: you can return to %s, but no further (UPGRADING.md, Go back).\n",
 			oldestRelease)
 	}
+	if r.NoWayBack {
+		fmt.Fprintf(&b, "\ngoing back: no longer possible, because %s cannot keep this many notes (UPGRADING.md, Go back).\n",
+			oldestRelease)
+	}
 	return b.String()
 }
 

@@ -63,6 +63,8 @@ type Report struct {
 	// OldestRelease names the oldest release that is known to read the node's data. Desks do not
 	// get it, because released ones refuse a field that they do not know.
 	OldestRelease string `cbor:"-" json:"oldest_release,omitempty"`
+	// NoWayBack is set instead if no earlier release reads that data. Desks do not get it either.
+	NoWayBack bool `cbor:"-" json:"no_way_back,omitempty"`
 	// Instrument is the short name of the convention, if the party has given it one. For the same
 	// reason, desks get it only in the texts of the findings.
 	Instrument string `cbor:"-" json:"instrument,omitempty"`
@@ -115,6 +117,8 @@ type Facts struct {
 	// RootReplacedBy is the version of the convention that has named a root key for us without our
 	// former one, while our directory is still signed by that; otherwise 0.
 	RootReplacedBy uint64
+
+	Notes Notes
 
 	Self    string // the node that gathered the facts
 	Leader  string
@@ -228,6 +232,8 @@ type Node struct {
 	Incidents json.RawMessage `json:"incidents,omitempty"`
 	// Notes is set if the node knows the command and the state of notes (SPEC §12.6).
 	Notes bool `json:"notes,omitempty"`
+	// KeepsAllNotes is set if it also knows the form of that command which drops none.
+	KeepsAllNotes bool `json:"keeps_all_notes,omitempty"`
 
 	Silent hotline.Time `json:"-"` // since when the node has not answered; 0 if it answers
 	// the node answers, but its release is too old to report readiness
@@ -290,6 +296,7 @@ func Check(f *Facts) Report {
 	c.checkFloods()
 	if len(f.Nodes) > 0 {
 		c.checkGroupHealth()
+		c.checkNotes()
 		c.checkLinesToPeers()
 		c.comparePeerClocks()
 		c.reportNodeFaults()
@@ -308,7 +315,8 @@ func Check(f *Facts) Report {
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Desks: c.listDesks(),
 		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceOnLeftOut(), c.adviceToEnableTCP(),
 			c.adviceOnBackups(), c.adviceOnKeys(), c.advice)}
-	if f.Self != "" {
+	r.NoWayBack = f.Notes.KeepsAll
+	if f.Self != "" && !r.NoWayBack {
 		r.OldestRelease = oldestReleaseCommit
 	}
 	for _, n := range f.Nodes {

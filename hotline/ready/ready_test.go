@@ -219,6 +219,13 @@ func TestFindings(t *testing.T) {
 			f.Convention.Terms.Contacts, f.Directory.Confirmed = int64(day), now
 		}, "degraded contacts-old", "of XB were"},
 		{"a party joined", func(f *ready.Facts) { f.Joined = []hotline.Party{"XC"} }, "degraded lists-unsent", "XC joined"},
+		{"ten busy years of notes", notes(40_000, ""), "", ""},
+		{"many notes", notes(75_000, ""), "", "advice: the nodes hold 75000 notes"},
+		{"notes near their limit", notes(95_000, ""), "degraded notes-fill", "take 100000"},
+		{"notes at their limit", notes(100_000, ""), "degraded notes-full", "cannot write"},
+		{"few notes beside an old node", notes(3000, "XA-3 is old"), "", ""},
+		{"notes will need an update", notes(3700, "XA-3 is old"), "degraded notes-fill", "XA-3 is old"},
+		{"notes need an update", notes(4096, "XA-3 is old"), "degraded notes-full", "call the duty director"},
 		{"no leader", func(f *ready.Facts) { f.Leader = "" }, "broken no-leader", "sees no leader"},
 		{"new node", func(f *ready.Facts) { f.Leader, f.Unjoined = "", true }, "broken no-leader", "has not joined"},
 		{"removed node", func(f *ready.Facts) { f.Leader, f.Removed = "", true }, "broken no-leader", "has left the directory"},
@@ -344,6 +351,12 @@ func TestFindings(t *testing.T) {
 		if strings.Join(got, ", ") != test.want || r.Ready != (test.want == "") || !strings.Contains(r.String(), test.says) {
 			t.Errorf("%s: want %q saying %q, got:\n%s", test.name, test.want, test.says, r)
 		}
+	}
+}
+
+func notes(count int, heldUp string) func(*ready.Facts) {
+	return func(f *ready.Facts) {
+		f.Notes = ready.Notes{Count: count, Limit: 100_000, FirstFormLimit: 4096, HeldUp: heldUp}
 	}
 }
 

@@ -27,6 +27,7 @@ type commandHandler struct {
 	roster   *endpoint.RosterTracker
 	rotation *keyring.Rotation
 	tickets  *ticketIndex
+	notes    *noteProposer
 	checker  *readiness.Checker
 	log      *slog.Logger
 
@@ -67,10 +68,7 @@ func (h *commandHandler) handleCommand(ctx context.Context, a *group.Request) *g
 		}
 	}
 	if c.Type == ledger.Note {
-		var err error
-		if c.Voters, err = h.checker.CheckNodesKnowNotes(ctx); err != nil {
-			return group.Refusal(err)
-		}
+		return h.notes.proposeNote(ctx, c)
 	}
 	if c.Type == ledger.Submit && a.Once {
 		return h.tickets.proposeIfTicketNew(ctx, c)

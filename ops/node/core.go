@@ -72,6 +72,8 @@ func (n *Node) initLeader() {
 		checker: &n.local.checker, log: n.log, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
+	n.commands.notes = &noteProposer{store: n.store, group: n.group, checker: &n.local.checker,
+		propose: n.commands.propose, lock: make(chan struct{}, 1)}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		clock: group.NewClockGuard(n.group, n.heads.MaySign),
 		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now, pulse: &n.pulse,

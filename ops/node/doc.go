@@ -17,6 +17,7 @@
 //	              cannot
 //	composer.go   statements that the group makes without an officer
 //	commands.go   the leader's checks before it proposes
+//	notes.go      chooses the form of a note's command, so that none is dropped
 //	leader.go     carries out effects and commits deadlines
 //
 // peers.go wires what talks to other parties:

@@ -50,6 +50,12 @@ func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledge
 	return r.(*ledger.Result), nil
 }
 
+// ProposeNote gives a note to the leader as another node does, without a desk's wait for what is
+// still on its way to the disk.
+func (n *Node) ProposeNote(ctx context.Context, raw []byte) error {
+	return n.commitViaLeader(ctx, &ledger.Command{Type: ledger.Note, Note: raw})
+}
+
 // SetProcessors sets the number of processors for a load, as after a garbage collection.
 var SetProcessors = adjustMaxProcs
 

@@ -34,7 +34,9 @@ func (n *Node) Preview(ctx context.Context, raw []byte) (*ready.Preview, error) 
 	if err := n.local.checker.CheckNodesSupportSuite(raw); err != nil {
 		return nil, err
 	}
-	return n.local.checker.PreviewDirectory(raw), n.docs.CheckReturningKeys(raw)
+	p := n.local.checker.PreviewDirectory(raw)
+	n.addUnreadableCases(ctx, p, raw)
+	return p, n.docs.CheckReturningKeys(raw)
 }
 
 // catchUpWithLeader waits briefly until this node has applied everything that the group has

@@ -90,6 +90,7 @@ func (l *leader) runLeaderTerm(nodeCtx, termCtx context.Context) {
 	if !l.catchUpAndBootstrapLedger(termCtx) {
 		return
 	}
+	l.group.BeginTerm(termCtx)
 	l.group.LeaderReady.Open()
 	senders, queue := l.deliverer.startLeaderTerm(nodeCtx), newComposeQueue(termCtx, l.log, l.compose)
 	tick := make(chan struct{}, 1)

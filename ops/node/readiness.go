@@ -28,7 +28,8 @@ import (
 // readinessReport returns this node's part of the readiness check: version, disk, channels, lines
 // and faults.
 func (n *Node) readinessReport() ready.Node {
-	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
+	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
+		Notes: true, KeepsAllNotes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
 	r.OtherTCPPort = readiness.PortsDiffer(n.cfg.Listen, n.cfg.ListenTCP)

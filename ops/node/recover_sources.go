@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/backups"
-	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/recovery"
 )
@@ -263,7 +262,7 @@ func (r *recoverer) saveAsBackup(s *source) (string, error) {
 // nothing, because it stays with our party.
 func (r *recoverer) signBackupOf(s *ledger.State) (map[string][]byte, error) {
 	newest := r.newestDirectoryOf(s.Generation())
-	state, err := s.Backup(func(b []byte) ([]byte, error) { return newest.Sealing.Seal(desks.WaitingInfo, b) })
+	state, err := s.Backup(func(b []byte) ([]byte, error) { return newest.Sealing.Seal(ledger.BackupSealingInfo, b) })
 	if err != nil {
 		return nil, err
 	}

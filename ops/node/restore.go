@@ -21,7 +21,6 @@ import (
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/node/internal/backups"
-	"example.org/hotline/ops/node/internal/desks"
 	"example.org/hotline/ops/node/internal/endpoint"
 	"example.org/hotline/ops/node/internal/keyring"
 	"example.org/hotline/ops/party/ceremony"
@@ -122,7 +121,7 @@ func openBackupWithKeys(dir string, docs *ceremony.Documents, own *hotline.Signe
 	kept, err := openBackup(dir, docs, own,
 		func(sealed []byte) (b []byte, err error) {
 			err = k.Group.Unseal(own.Sealing.ID(), func(key *keys.SealingPrivate) (err error) {
-				b, err = key.Open(desks.WaitingInfo, sealed)
+				b, err = key.Open(ledger.BackupSealingInfo, sealed)
 				return err
 			})
 			if errors.Is(err, keys.ErrOpen) {

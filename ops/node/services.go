@@ -253,7 +253,7 @@ func (n *Node) initDesks() {
 			Listing: n.listingDetails},
 		Admin: &desks.Admin{Publish: n.Publish, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
-		Notes: &desks.Notes{Store: n.store, Keys: n.keys, Board: n.local.board, Commit: n.commitViaLeader,
+		Notes: &desks.Notes{Store: n.store, Keys: n.keys, Board: n.local.board, Commit: n.commitNote,
 			CatchUp: n.catchUpWithLeader, Self: n.readinessReport},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, Keys: n.keys, Docs: n.docs,
 			CanSign: n.peers.prover.checkCanSign, Checkpoint: n.peers.prover.signCheckpoint,

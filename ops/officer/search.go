@@ -37,6 +37,8 @@ type Searcher struct {
 	directory uint64 // the number of our directory when the index was begun
 	full      bool   // the index has reached its size limit
 	unsaved   int    // records that the cache lacks
+
+	notesFailed bool // the last request for notes has failed; the next search tries again
 }
 
 // Query is a parsed search.
@@ -69,14 +71,18 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 		x.readLists(ctx, s)
 	}
 
-	// Notes are few, and the group may drop them, so they are read each time and never cached.
-	notebooks, err := s.Log().Notebooks(ctx, &desk.NotesRequest{All: true})
-	x.index.Self = s.Party()
-	found := x.index.Find(q.terms, skip, limit, notebooks...)
-	if x.joinRounds(ctx, s, found.Matches) {
-		found = x.index.Find(q.terms, skip, limit, notebooks...)
+	// Statements matter more than notes, so a failure here only shows in the result.
+	err := x.indexNewNotes(ctx, s)
+	if err == nil && !x.index.Notes.Complete {
+		err = x.indexOlderNotes(ctx, s)
 	}
-	found.NotesUnread = found.NotesUnread || err != nil
+	x.notesFailed = err != nil
+	x.index.Self = s.Party()
+	found := x.index.Find(q.terms, skip, limit)
+	if x.joinRounds(ctx, s, found.Matches) {
+		found = x.index.Find(q.terms, skip, limit)
+	}
+	found.NotesUnread = found.NotesUnread || x.notesFailed
 	for i := range found.Matches {
 		if m := &found.Matches[i]; m.Retracts != nil && len(m.Excerpts) > 0 {
 			c, err := s.Log().History(ctx, *m.Retracts)
@@ -89,19 +95,30 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 	return found, nil
 }
 
-// IndexOlderStatements indexes one more page of old statements. Call it until done is true.
+// IndexOlderStatements indexes one more page of old statements, or then of old notes. Call it
+// until done is true.
 func (x *Searcher) IndexOlderStatements(ctx context.Context, s *Session) (done bool, err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if len(x.index.Records) == 0 && x.index.Before == 0 {
-		err = x.updateIndex(ctx, s)
-	} else if !x.isIndexingDone() {
+	switch {
+	case len(x.index.Records) == 0 && x.index.Before == 0:
+		if err = x.updateIndex(ctx, s); err == nil {
+			x.notesFailed = x.indexNewNotes(ctx, s) != nil
+		}
+	case x.lacksStatements():
 		err = x.indexPrecedingBatch(ctx, s)
+	case x.lacksNotes():
+		x.notesFailed = x.indexOlderNotes(ctx, s) != nil
 	}
-	return err == nil && x.isIndexingDone(), err
+	return err == nil && !x.lacksStatements() && !x.lacksNotes(), err
 }
 
-func (x *Searcher) isIndexingDone() bool { return x.index.Before == 0 || x.full }
+func (x *Searcher) lacksStatements() bool { return x.index.Before != 0 && !x.full }
+
+// lacksNotes reports whether notebooks are left to read. A log without statements has none.
+func (x *Searcher) lacksNotes() bool {
+	return !x.index.Notes.Complete && !x.notesFailed && len(x.index.Records) > 0
+}
 
 // updateIndex drops the index if the group's keys or log have changed, and adds the newest
 // statements.

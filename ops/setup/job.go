@@ -47,6 +47,8 @@ type Changed struct {
 	File    string   `json:"file"`    // the file that holds the newest directory
 	Changes []string `json:"changes"` // what changed since the previous directory
 	Next    []Step   `json:"next"`
+	// Unreadable is set if a sealing key was ordered destroyed, and a backup has told its cases.
+	Unreadable *ready.Unreadable `json:"unreadable,omitempty"`
 }
 
 // Step is an instruction for the people to follow after a job.

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
@@ -156,6 +157,7 @@ func (j *keyJobs) findRetiredKey(directoryNumber uint64) (retiredKey, error) {
 func (c *Ceremony) OrderSealingKeyDestroyed(directoryNumber uint64) (*Changed, error) {
 	j := &keyJobs{newEditor(c)}
 	name := fmt.Sprintf("hotline key destroy %d", directoryNumber)
+	var unreadable *ready.Unreadable
 	r, err := j.runDirectoryChange(job{name: name, edit: func() error {
 		k, err := j.findRetiredKey(directoryNumber)
 		if err != nil {
@@ -164,13 +166,22 @@ func (c *Ceremony) OrderSealingKeyDestroyed(directoryNumber uint64) (*Changed, e
 		if j.ourDirectory().Destroys(k.id) {
 			return errNoChange
 		}
-		j.People.Tell("This cannot be undone. The party will no longer read the bodies and files that were sealed to "+
+		if unreadable, err = j.tellUnreadableCases(k); err != nil {
+			return err
+		}
+		j.People.Tell("This cannot be undone. The party will no longer read the bodies, files and notes that were sealed to "+
 			"its key from %s until %s. Other parties keep their copies.", formatTime(k.from), formatTime(k.until))
 		j.directoryFile.Prefixes = append(j.directoryFile.Prefixes, hotline.DestructionMark(k.id).String())
 		return nil
 	}})
 	if err != nil {
 		return nil, err
+	}
+	r.Unreadable = unreadable
+	if unreadable == nil {
+		r.Next = slices.Insert(r.Next, 0, Step{
+			Text:    "Before the import, see on a node how many cases it would make unreadable:",
+			Command: j.sudoHotlined("import --dry-run " + filepath.Base(r.File))})
 	}
 	r.Next = append(r.Next,
 		Step{Text: "Each node removes the key within seconds. After half a minute this must name no key-not-destroyed:",

@@ -62,6 +62,7 @@ type Answers struct {
 	Spare   string
 	LockOut bool     // allow a directory that leaves no officer able to act
 	NodeKey bool     // a rotation also replaces the TLS key of the party's only node
+	Backup  string   // a backup, in which the cases under a sealing key are counted
 	NoStart bool     // do not start any node
 	Wake    []string // the services that wake people, in the order to try them
 	SendTo  []string // for a party without nodes, where its envelopes go, each as PARTY=ADDRESS

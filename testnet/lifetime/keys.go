@@ -32,8 +32,10 @@ func (l *scenario) rotateGroupKeys() {
 	l.sendContacts() // the earlier ones are sealed to the retired key
 
 	l.runbookCommand(safe, "hotline key destroy 1 --dir XA").expectSuccess()
-	handIn = l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor",
-		l.countSignedDirectory())
+	order := l.countSignedDirectory()
+	l.runbookCommand(l.xa[0], "sudo hotlined import --dry-run directory-XA-3.cbor", "directory-XA-3.cbor", order).
+		expectSuccess("notes become unreadable: ")
+	handIn = l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor", order)
 	handIn.expectFailure(open.id[:min(len(open.id), 12)])
 	l.answerWarning(open, "XA-O1")
 	l.printStep("the FLASH that needed the retired key is read and acknowledged")

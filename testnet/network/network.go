@@ -77,6 +77,8 @@ type Options struct {
 	// 3.
 	Reader  hotline.Role
 	readers []hotline.Role // see WithReaders
+	// FurtherLiaisons gives each party that many liaisons beyond L1 and L2.
+	FurtherLiaisons int
 	// Age is how long ago the convention, the directories and the officers' keys became valid. Zero
 	// means one minute.
 	Age time.Duration
@@ -113,6 +115,7 @@ type Network struct {
 	sensor, tcp    bool
 	guests         []Guest
 	readers        []hotline.Role
+	moreLiaisons   int
 	program        []string
 	tune           func(*config.Config)
 	proxies        *UDPProxies // proxies between the nodes; nil if they connect directly
@@ -162,6 +165,7 @@ func New(opt Options) (*Network, error) {
 	}
 	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor,
 		tcp: opt.tcp, guests: opt.guests, readers: opt.readers, tune: opt.Tune, failed: make(chan error, 1)}
+	w.moreLiaisons = opt.FurtherLiaisons
 	if opt.Reader != "" {
 		w.readers = []hotline.Role{opt.Reader}
 	}
@@ -280,6 +284,9 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 		p.Nodes = append(p.Nodes, n)
 	}
 	all := slices.Clone(posts)
+	for i := range w.moreLiaisons {
+		all = append(all, post{fmt.Sprint("L", i+3), hotline.Liaison})
+	}
 	for i, role := range w.readers {
 		if len(addrs) > 0 {
 			all = append(all, post{fmt.Sprint("P", i+1), role})

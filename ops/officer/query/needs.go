@@ -141,7 +141,7 @@ func requestsFor(n Needs, now hotline.Time) (list []*desk.Request) {
 	for _, id := range n.Notes {
 		add(form.CheckID(id) == nil, &desk.Request{Notes: &desk.NotesRequest{ID: form.StripPartyPrefix(id)}})
 	}
-	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
+	add(n.NewestNotes, &desk.Request{Notes: newestNotesRequest()})
 	for _, k := range n.Recent {
 		add(true, oursRequest(k, now-repeatSpan))
 	}

@@ -33,17 +33,38 @@ func (s *Log) NotebookOf(ctx context.Context, statementID string) (words.Noteboo
 	return list[0], err
 }
 
-// NewestNotes returns all notebooks, the one with the newest note first. The first few dozen have
-// their newest text.
-func (s *Log) NewestNotes(ctx context.Context) ([]words.Notebook, error) {
-	return s.Notebooks(ctx, &desk.NotesRequest{Newest: true})
+// RecentNotebooks is the number of notebooks beyond which NewestNotes leaves out settled cases.
+const RecentNotebooks = 1024
+
+func newestNotesRequest() *desk.NotesRequest {
+	return &desk.NotesRequest{Newest: true, Limit: RecentNotebooks}
 }
 
-// Notebooks returns what r asks for.
-func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []words.Notebook, err error) {
+// NewestNotes returns the notebooks that were written in last, the newest first, and then all
+// others with an open call or duty. The first few dozen have their newest text.
+func (s *Log) NewestNotes(ctx context.Context) ([]words.Notebook, error) {
+	return s.Notebooks(ctx, newestNotesRequest())
+}
+
+// Notebooks returns what r asks for. The list may exceed r.Limit.
+func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) ([]words.Notebook, error) {
 	if !s.MayKeepNotes() {
 		return nil, nil
 	}
+	list, err := s.streamNotebooks(ctx, r)
+	if r.Limit == 0 || hotline.CodeOf(err) != hotline.CodeMalformed {
+		return list, err
+	}
+
+	// A node of 0.13 gives only the whole list, which is short there.
+	list, err = s.streamNotebooks(ctx, &desk.NotesRequest{Newest: r.Newest, All: r.All})
+	if r.After != nil {
+		list = list[slices.IndexFunc(list, func(b words.Notebook) bool { return b.Case == *r.After })+1:]
+	}
+	return list, err
+}
+
+func (s *Log) streamNotebooks(ctx context.Context, r *desk.NotesRequest) (list []words.Notebook, err error) {
 	err = s.Conn.Client.Stream(ctx, &desk.Request{Notes: r}, func(reply *desk.Reply) error {
 		v := reply.Notebook
 		if v == nil {

@@ -9,11 +9,12 @@ import (
 	"os"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 )
 
 // cacheFormat is authenticated with the file. Change it when Record, IndexedKinds or foldAndRefang
 // changes: an older cache then fails to open, and is rebuilt from the log.
-const cacheFormat = "hotline/search-cache/6"
+const cacheFormat = "hotline/search-cache/7"
 
 func newAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
@@ -80,6 +81,18 @@ func (x *Index) decode(data []byte) bool {
 func (c *codec) readOrWriteIndex(x *Index) {
 	readOrWriteNumber(c, &x.Before)
 	readOrWriteList(c, &x.Records, (*codec).readOrWriteRecord)
+	readOrWriteList(c, &x.Notes.notebooks, (*codec).readOrWriteNotebook)
+	c.readOrWriteFlag(&x.Notes.Complete)
+}
+
+func (c *codec) readOrWriteNotebook(r *notebookRecord) {
+	readOrWriteText(c, &r.Case.Party)
+	for _, id := range []*hotline.ID{&r.Case.ID, &r.Newest} {
+		text := string(id[:])
+		readOrWriteText(c, &text)
+		copy(id[:], text)
+	}
+	c.readOrWriteRecord(&r.Texts)
 }
 
 func (c *codec) readOrWriteRecord(r *Record) {

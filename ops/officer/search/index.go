@@ -27,6 +27,7 @@ type Index struct {
 	Records []Record // the newest first
 	// Before is the entry below which the log is still unread, or 0 if all of it is indexed.
 	Before uint64
+	Notes  Notes
 
 	// The cache does not hold these. Self is our party. Began has, for each case of a flood that is
 	// known to have several rounds, the time of the first.
@@ -50,8 +51,8 @@ func (x *Index) DropOldestOverLimit() (dropped bool) {
 // Find returns the cases that match q, the most recently active first. It skips the first skip of
 // them and returns at most limit. A statement outside a case is a result of its own, and the
 // cases of a flood are one. The notes of a case count as its words.
-func (x *Index) Find(q Query, skip, limit int, notebooks ...words.Notebook) *words.Found {
-	notes, unread := recordsOfNotes(notebooks)
+func (x *Index) Find(q Query, skip, limit int) *words.Found {
+	notes, unread := x.Notes.byCase()
 	found := &words.Found{Matches: []words.Match{}, Searched: len(x.Records), Complete: x.Before == 0, NotesUnread: unread}
 	matched := map[string]uint{} // for each result, a bit for each searchTerm that matches
 	var order []string

@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/ops/input/strict"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
-	"example.org/hotline/ops/officer/words"
 )
 
 // Record holds what a query can match in one statement. A new field also goes in
@@ -115,21 +114,6 @@ func (r *Record) caseID() hotline.CaseID {
 	party, opener, _ := strings.Cut(r.Case, "/")
 	id, _ := strict.ID(opener)
 	return hotline.CaseID{Party: hotline.Party(party), ID: id}
-}
-
-// recordsOfNotes returns a record of the texts in each notebook, by case, and whether a text that
-// still exists is missing.
-func recordsOfNotes(notebooks []words.Notebook) (records map[string]*Record, unread bool) {
-	records = map[string]*Record{}
-	for _, b := range notebooks {
-		var texts []string
-		for _, n := range b.Notes {
-			texts, unread = append(texts, n.Text), unread || n.Unread == words.NotOpened
-		}
-		records[b.Case.Key()] = new(Record)
-		records[b.Case.Key()].setTexts(reflect.ValueOf(texts))
-	}
-	return records, unread
 }
 
 // setTexts makes all strings in v searchable.

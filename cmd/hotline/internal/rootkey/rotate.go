@@ -30,10 +30,12 @@ func newKeyDestroyCmd(a *cli.App) *cobra.Command {
 		Use: "destroy NUMBER", Short: "Destroy the retired sealing key of an earlier directory",
 		Args: cobra.ExactArgs(1),
 		Long: "Signs a directory that orders the sealing key of directory NUMBER destroyed. The party can then no\n" +
-			"longer read the bodies and files of that time. The log and its audits do not change, and other\n" +
+			"longer read the bodies, files and notes of that time. The log and its audits do not change, and other\n" +
 			"parties keep their copies. The group refuses the order while a duty, a draft or an envelope needs\n" +
-			"the key. Once it has accepted, --finish removes the copies in the party's folder.",
+			"the key. Once it has accepted, --finish removes the copies in the party's folder.\n\n" +
+			"With --backup, it first says how many cases that makes unreadable. So does hotlined import --dry-run.",
 	}
+	backup := cmd.Flags().String("backup", "", "count the cases in this backup, which was taken after the rotation")
 	finish := cmd.Flags().Bool("finish", false,
 		"remove the key from the party's folder, after the group has accepted the order")
 	return configureSetupJobCmd(a, cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
@@ -44,6 +46,7 @@ func newKeyDestroyCmd(a *cli.App) *cobra.Command {
 		if *finish {
 			return c.DeleteSealingKeyCopies(number)
 		}
+		c.Given.Backup = *backup
 		return c.OrderSealingKeyDestroyed(number)
 	})
 }

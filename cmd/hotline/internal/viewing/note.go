@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/prose"
@@ -55,7 +56,7 @@ func newNoteCmd(a *cli.App) *cobra.Command {
 		return cli.NormalizeAndCheckIDs(cmd, args)
 	}
 	needs := func(args []string) query.Needs {
-		return query.Needs{Statements: args, Notes: args, NewestNotes: len(args) == 0}
+		return query.Needs{Statements: args, Notes: args}
 	}
 	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
 		if err := checkKeepsNotes(s); err != nil {
@@ -82,7 +83,7 @@ func checkKeepsNotes(s *cli.Session) error {
 }
 
 func printNewestNotes(ctx context.Context, s *cli.Session) error {
-	list, err := s.Reader().NewestNotes(ctx)
+	list, err := s.Reader().Notebooks(ctx, &desk.NotesRequest{Newest: true})
 	if err != nil {
 		return err
 	}
@@ -263,7 +264,10 @@ func WriteHandoverNotes(ctx context.Context, s *cli.Session, p *terminal.Sheet, 
 	if len(list) > 0 {
 		writeNotebooks(p, list[:min(len(list), maxHandoverNotebooks)]...)
 	}
-	if more := len(list) - maxHandoverNotebooks; more > 0 {
+	switch more := len(list) - maxHandoverNotebooks; {
+	case len(list) >= query.RecentNotebooks: // the list is cut, so the number is not known
+		p.Line(codebook.Command(p.Book, "+…: hotline note"))
+	case more > 0:
 		p.Line(codebook.Command(p.Book, fmt.Sprintf("+%d: hotline note", more)))
 	}
 }

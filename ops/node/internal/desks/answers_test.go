@@ -48,8 +48,8 @@ func newAnswering(t *testing.T, w *nodetest.World, n *nodetest.Node) *answering 
 			Lines: func() []link.PeerStatus { return nil },
 			Ready: func() ready.Report { return ready.Report{Desks: make([]ready.DeskVisit, 1)} }},
 		Notes: &Notes{Store: n.Store, Keys: ring, Board: b, CatchUp: current,
-			Commit: func(_ context.Context, c *ledger.Command) error {
-				n.Commit(c)
+			Commit: func(_ context.Context, note *hotline.SignedCaseNote) error {
+				n.Commit(&ledger.Command{Type: ledger.Note, Note: note.Raw})
 				return nil
 			}},
 		Submitter: &Submitter{Store: n.Store, Group: n.Group, Board: b},
@@ -278,6 +278,8 @@ func TestNotesAreListedAsAsked(t *testing.T) {
 		a.node.Receive(outside)
 		for r, want := range map[desk.NotesRequest]string{
 			{}: "", {All: true}: "2;01;", {Newest: true}: "2;1;", {ID: a.alert.ID.String()}: "01;", {ID: outside.ID.String()}: "",
+			{All: true, Limit: 1}: "2;", {All: true, Limit: 1, After: detection.InCase()}: "01;",
+			{All: true, After: a.alert.InCase()}: "", {Newest: true, Limit: 1}: "2;1;", // the alert has an open duty
 		} {
 			got := ""
 			for _, reply := range a.ask(liaison, &desk.Request{Notes: &r}, "") {

@@ -16,9 +16,6 @@ import (
 // state at exactly that size, and the log key's signature over both, but no keys. The triage queue
 // and drafts are encrypted to the group (SPEC §12), so taking a backup needs no right to read them.
 
-// WaitingInfo is the encryption context for the triage queue and drafts in a backup.
-var WaitingInfo = []byte(hotline.DomainBackup + "/waiting")
-
 // signWait is how long a backup waits for a node that is only briefly unable to sign, as after its
 // start.
 const signWait = 5 * time.Second
@@ -78,7 +75,7 @@ func (ex *Exporter) captureBackup(ctx context.Context) (b *hotline.Backup, state
 		b = &hotline.Backup{Party: s.Self(), Generation: s.Generation(), Convention: s.ConventionID(),
 			Size: s.Size(), Root: s.Root()}
 		state, err = s.Backup(func(b []byte) ([]byte, error) {
-			return ex.Docs.OwnDirectoryInState(s).Sealing.Seal(WaitingInfo, b)
+			return ex.Docs.OwnDirectoryInState(s).Sealing.Seal(ledger.BackupSealingInfo, b)
 		})
 	})
 	if err != nil {

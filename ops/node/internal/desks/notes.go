@@ -26,7 +26,7 @@ type Notes struct {
 	Store   *store.Store
 	Keys    *keyring.Keyring
 	Board   *board.Board
-	Commit  func(context.Context, *ledger.Command) error // through the group's leader
+	Commit  func(context.Context, *hotline.SignedCaseNote) error // through the group's leader
 	CatchUp func(context.Context) error
 	Self    func() ready.Node // returns this node's readiness report
 }
@@ -49,7 +49,7 @@ func (ns *Notes) addNote(ctx context.Context, who *desk.Officer, r *desk.NoteReq
 	if err := ns.checkCall(n, who.Name); err != nil {
 		return err
 	}
-	if err := ns.Commit(ctx, &ledger.Command{Type: ledger.Note, Note: r.Note}); err != nil {
+	if err := ns.Commit(ctx, n); err != nil {
 		return err
 	}
 	if ns.CatchUp(ctx) != nil {
@@ -150,8 +150,7 @@ func (ns *Notes) sendNotebook(b *ledger.Notebook, send sendFunc) error {
 // listNotebooks sends what r asks of each case, the one with the newest note first.
 func (ns *Notes) listNotebooks(r *desk.NotesRequest, send sendFunc) (err error) {
 	var all []ledger.Notebook
-	ns.Store.View(func(s *ledger.State) { all = s.Notebooks() })
-	slices.Reverse(all)
+	ns.Store.View(func(s *ledger.State) { all = selectNotebooks(s, r) })
 	for i := 0; i < len(all) && err == nil; i++ {
 		v := ns.summarize(&all[i])
 		if r.Newest && i < newestNotebooks {
@@ -164,6 +163,36 @@ func (ns *Notes) listNotebooks(r *desk.NotesRequest, send sendFunc) (err error) 
 		}
 	}
 	return err
+}
+
+// selectNotebooks returns the part of the list of notebooks that r asks for.
+func selectNotebooks(s *ledger.State, r *desk.NotesRequest) (list []ledger.Notebook) {
+	listed := map[hotline.CaseID]bool{}
+	for b := range s.Notebooks(r.After) {
+		if r.Limit > 0 && uint64(len(list)) == r.Limit {
+			break
+		}
+		list = append(list, b)
+		listed[b.Case] = true
+	}
+	if !r.Newest || r.After != nil {
+		return list
+	}
+
+	// However long a case has rested, a desk must see its call, and the owner of its open duties.
+	open := s.CalledCases()
+	for _, d := range s.OpenDuties() {
+		if d.Case != nil {
+			open = append(open, s.Notebook(*d.Case))
+		}
+	}
+	for _, b := range open {
+		if !listed[b.Case] && len(b.Notes) > 0 {
+			list = append(list, b)
+			listed[b.Case] = true
+		}
+	}
+	return list
 }
 
 func (ns *Notes) openNewestText(b *ledger.Notebook) []desk.NoteView {

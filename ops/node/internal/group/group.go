@@ -59,11 +59,27 @@ type Group struct {
 	cfg    Config
 	store  *store.Store
 	clocks clocks
+	term   atomic.Pointer[context.Context] // of this node's latest term as leader
 }
 
 // New returns a Group that has not joined yet.
 func New(cfg Config) *Group {
 	return &Group{cfg: cfg, clocks: clocks{lock: make(chan struct{}, 1)}}
+}
+
+// BeginTerm records the context that ends with this node's present term as leader. Call it before
+// LeaderReady opens.
+func (g *Group) BeginTerm(term context.Context) { g.term.Store(&term) }
+
+// WithinTerm returns a context that ends with ctx or with the present term. A proposal that rests
+// on what the leader has read must not slip into a later term. Call it after LeaderReady has opened.
+func (g *Group) WithinTerm(ctx context.Context) (context.Context, context.CancelFunc) {
+	within, cancel := context.WithCancel(*g.term.Load())
+	stop := context.AfterFunc(ctx, cancel)
+	return within, func() {
+		stop()
+		cancel()
+	}
 }
 
 // CatchUp is Member.CatchUp, and opens Replayed if it succeeds.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
@@ -119,7 +118,7 @@ func (r *Rotation) whyKeyIsNeeded(key keys.ID) string {
 // "".
 func (r *Rotation) whatNeedsKey(key keys.ID, drafts []ledger.DraftItem, open []openItem) string {
 	for _, d := range drafts {
-		if st, err := hotline.Parse(d.Raw); err == nil && isSealedTo(st, key) {
+		if st, err := hotline.Parse(d.Raw); err == nil && ledger.IsSealedTo(st, key) {
 			return fmt.Sprintf("draft %s needs it: release or withdraw the draft", d.ID.Short())
 		}
 	}
@@ -135,7 +134,7 @@ func (r *Rotation) whatNeedsKey(key keys.ID, drafts []ledger.DraftItem, open []o
 		if err != nil {
 			return fmt.Sprintf("statement %s, which %s, cannot be checked: %v", o.id.Short(), o.why, err)
 		}
-		if isSealedTo(st, key) {
+		if ledger.IsSealedTo(st, key) {
 			return fmt.Sprintf("%s %s needs it, and %s", st.Header.Kind, o.id.Short(), o.why)
 		}
 	}
@@ -175,16 +174,6 @@ func (r *Rotation) pendingDraftsAndStatements() (drafts []ledger.DraftItem, open
 		}
 	})
 	return drafts, open
-}
-
-// isSealedTo reports whether a statement has a sealed part that one of the keys opens.
-func isSealedTo(st *hotline.Statement, ids ...keys.ID) bool {
-	sealed := st.SealedPart()
-	if sealed == nil {
-		return false
-	}
-	readers, _ := seal.Recipients(sealed.Payload) // a malformed payload needs no key
-	return slices.ContainsFunc(readers, func(r seal.Addressee) bool { return slices.Contains(ids, r.Key) })
 }
 
 // describeEnvelopeInTransit returns a text that names a party whose envelope, sealed to a retired

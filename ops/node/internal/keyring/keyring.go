@@ -207,7 +207,7 @@ func (k *Keyring) IsSealedToLostKey(st *hotline.Statement) bool {
 	for _, d := range k.docs.OwnDirectoriesInLedger() {
 		ours = append(ours, d.Sealing.ID())
 	}
-	return isSealedTo(st, ours...) && !isSealedTo(st, k.Group.IDs(keys.PurposeSealing, false)...)
+	return ledger.IsSealedTo(st, ours...) && !ledger.IsSealedTo(st, k.Group.IDs(keys.PurposeSealing, false)...)
 }
 
 // SearchCacheKey returns the key under which an officer's machine seals its search cache. Every

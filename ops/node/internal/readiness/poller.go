@@ -52,7 +52,7 @@ type nodeState struct {
 	inGrace        map[hotline.Party]bool // lines that have been down for less than faultGrace
 	answered       bool                   // whether the node has ever answered
 	suite          uint64                 // newest suite that the node last reported; kept while it is unreachable
-	notes          bool                   // whether it last reported that it knows notes; kept likewise
+	notes          noteSupport            // by its last report; kept likewise
 }
 
 // Run polls the other nodes until ctx ends. After each poll it calls polled, with true if a node's
@@ -141,7 +141,7 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 			continue
 		}
 		x.Node, x.answered, p.size = *answer, true, max(p.size, answer.Size)
-		x.suite, x.notes = answer.Suite, answer.Notes
+		x.suite, x.notes = answer.Suite, noteSupportOf(answer)
 		x.behind = since(x.behind, !x.Unreported && x.Size < size)
 		x.Lagging = lasts(x.behind)
 		down := map[hotline.Party]time.Time{}

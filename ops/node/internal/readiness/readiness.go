@@ -147,6 +147,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	}
 	f.Nodes = append(f.Nodes, own)
 	slices.SortFunc(f.Nodes, compareNodesByName)
+	f.Notes = ch.noteFacts(f.Nodes)
 	ch.Store.View(func(s *ledger.State) {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), untilUnplanned(s.Ladders(), f.Now)
 		f.SeatLadders = seatLadders(s)

@@ -92,7 +92,7 @@ func (page *searchPage) addMatches(r *web.Request, i *session.Session, queryText
 	if err != nil {
 		return 0, err
 	}
-	if !found.Complete {
+	if !found.Complete || !done {
 		page.Reading = page.Reading || !done
 		i.ContinueIndexing()
 	}
