@@ -68,7 +68,8 @@ func (l *notedLog) write(t *testing.T, in hotline.CaseID, text string) {
 	}
 	b, list := desk.NotebookView{Case: in}, slices.Clone(l.notebooks)
 	if i := l.find(in); i >= 0 {
-		b, list = list[i], slices.Delete(list, i, i+1)
+		b = list[i]
+		list = slices.Delete(list, i, i+1)
 	}
 	b.Notes = append(slices.Clone(b.Notes), desk.NoteView{Raw: raw, By: "XA-O1", Text: []byte(text), Blind: blind[:]})
 	l.notebooks = slices.Insert(list, 0, b)

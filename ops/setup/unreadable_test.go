@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/party/ceremony"
 )
 
@@ -99,7 +100,7 @@ func TestDestructionCountsItsCasesFirst(t *testing.T) {
 
 	for _, unfit := range []string{early, changed, t.TempDir()} {
 		_, err := staying(t, a, Answers{Backup: unfit}).OrderSealingKeyDestroyed(1)
-		if hotline.CodeOf(err) != hotline.CodeDocument || newestOf(t, a).Number != 2 {
+		if err == nil || fault.Explain(err).Code != string(hotline.CodeDocument) || newestOf(t, a).Number != 2 {
 			t.Fatalf("with an unfit backup: %v", err)
 		}
 	}
