@@ -228,7 +228,8 @@ func TestSecondFormKeepsEveryNote(t *testing.T) {
 		return k.state.FitsFirstForm(n)
 	}
 	text := hotline.CaseNote{Case: caseNumber(3), Act: hotline.NoteWrites}
-	wantCode(t, "the oldest note", k.write("L1", hotline.CaseNote{Case: caseNumber(1), Act: hotline.NoteWrites}, "old"), "")
+	oldest := hotline.CaseNote{Case: caseNumber(1), Act: hotline.NoteWrites}
+	wantCode(t, "the oldest note", k.write("L1", oldest, "old"), "")
 	k.state.FillNotes(caseNumber(2), ledger.FirstFormNotes-2, "XA-O2", 1)
 	last := k.sign("O1", text, "the 4,096th")
 	if !fits(last) {

@@ -169,8 +169,9 @@ func (c *Ceremony) OrderSealingKeyDestroyed(directoryNumber uint64) (*Changed, e
 		if unreadable, err = j.tellUnreadableCases(k); err != nil {
 			return err
 		}
-		j.People.Tell("This cannot be undone. The party will no longer read the bodies, files and notes that were sealed to "+
-			"its key from %s until %s. Other parties keep their copies.", formatTime(k.from), formatTime(k.until))
+		j.People.Tell("This cannot be undone. The party will no longer read the bodies, files and notes that "+
+			"were sealed to its key from %s until %s. Other parties keep their copies.",
+			formatTime(k.from), formatTime(k.until))
 		j.directoryFile.Prefixes = append(j.directoryFile.Prefixes, hotline.DestructionMark(k.id).String())
 		return nil
 	}})

@@ -52,7 +52,8 @@ func (unchecked) Sign([]byte) ([]byte, error) { return []byte("signature"), nil 
 // note writes a note on a case that has no statement under the key in force.
 func (l *paperLog) note(caseNumber byte) {
 	d := l.state.Directory("XA")
-	n := hotline.CaseNote{Convention: l.state.ConventionID(), Case: hotline.CaseID{Party: "XB", ID: hotline.ID{caseNumber}},
+	in := hotline.CaseID{Party: "XB", ID: hotline.ID{caseNumber}}
+	n := hotline.CaseNote{Convention: l.state.ConventionID(), Case: in,
 		Status: hotline.Actual, Issued: hotline.TimeOf(time.Now()), Act: hotline.NoteWrites}
 	raw, err := hotline.SignCaseNote(n, "words", &d.Directory, unchecked{d.OfficerByName("XA-O1").Key})
 	l.check(err)
@@ -84,8 +85,8 @@ func TestDestructionCountsItsCasesFirst(t *testing.T) {
 	doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
 	docs := opened(t, a).docs
 	l := &paperLog{t: t, dir: a, state: ledger.New()}
-	l.apply(&ledger.Command{Type: ledger.Genesis,
-		Genesis: &hotline.Genesis{Party: "XA", Generation: 1, Convention: docs.Convention().ID, Rules: ledger.RulesVersion}})
+	l.apply(&ledger.Command{Type: ledger.Genesis, Genesis: &hotline.Genesis{Party: "XA", Generation: 1,
+		Convention: docs.Convention().ID, Rules: ledger.RulesVersion}})
 	l.apply(&ledger.Command{Type: ledger.Document, Document: docs.Convention().Raw})
 	l.apply(&ledger.Command{Type: ledger.Document, Document: docs.Of("XA")[0].Raw})
 	l.note(1)
