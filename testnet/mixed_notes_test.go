@@ -1,11 +1,11 @@
 package testnet
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -54,7 +54,7 @@ func TestNotesWaitForTheLastOldNode(t *testing.T) {
 	wantRefusals("through a new node", current)
 	_, err = a.try(a.newDesk, operator, "note", oldest.ID.Short(), "--call-director")
 	a.must(contains(fmt.Sprint(err), "telephone the duty director"))
-	a.must(contains(a.run(a.newDesk, operator, "search", "Noted"), oldest.ID.Short()))
+	a.must(contains(a.run(a.newDesk, operator, "search", "--limit", "99", "Noted"), oldest.ID.Short()))
 	a.until("the finding", func() error { return a.checkNotesFull(current, true) })
 
 	a.must(old.Stop())
@@ -87,11 +87,14 @@ func TestNotesWaitForTheLastOldNode(t *testing.T) {
 
 	a.must(old.Stop())
 	network.SetProgram(old, a.oldNode)
-	_ = old.Start(t.Context()) // it may stop before or after its start is seen
-	a.until("the old program has stopped", func() error {
-		log, err := network.LogSinceStart(old)
-		return errors.Join(err, contains(log, "cannot be read"))
-	})
+	if old.Start(t.Context()) == nil { // it stops at a snapshot while it starts, or later at a command
+		<-network.ExpectExit(old)
+	}
+	log, err := network.LogSinceStart(old)
+	a.must(err)
+	if !strings.Contains(log, "cannot be read") && !strings.Contains(log, "unknown field") {
+		t.Errorf("the old program has stopped for another reason:\n%s", log)
+	}
 }
 
 // settledCase opens a case of XA that has no duty left.
