@@ -37,7 +37,7 @@ const (
 // writers are the officers who may write notes.
 var writers = []string{"A1", "L1", "L2", "O1", "O2", "R1", "R2"}
 
-// diary runs the only node of XA for a few minutes at a time, and keeps its own record of the notes.
+// diary runs the only node of XA for a few minutes at a time, and records the notes itself.
 type diary struct {
 	*party
 	t       *testing.T

@@ -72,7 +72,7 @@ func New(cfg Config) *Group {
 func (g *Group) BeginTerm(term context.Context) { g.term.Store(&term) }
 
 // WithinTerm returns a context that ends with ctx or with the present term. A proposal that rests
-// on what the leader has read must not slip into a later term. Call it after LeaderReady has opened.
+// on what the leader has read must not slip into a later term. LeaderReady must have opened.
 func (g *Group) WithinTerm(ctx context.Context) (context.Context, context.CancelFunc) {
 	within, cancel := context.WithCancel(*g.term.Load())
 	stop := context.AfterFunc(ctx, cancel)
