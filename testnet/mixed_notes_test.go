@@ -83,7 +83,6 @@ func TestNotesWaitForTheLastOldNode(t *testing.T) {
 	a.must(err)
 	a.wantNotes(ledger.FirstFormNotes + 3)
 	a.until("the finding's end", func() error { return a.checkNotesFull(current, false) })
-	a.must(a.CheckInvariants(t.Context()))
 
 	a.must(old.Stop())
 	network.SetProgram(old, a.oldNode)
@@ -95,6 +94,9 @@ func TestNotesWaitForTheLastOldNode(t *testing.T) {
 	if !strings.Contains(log, "cannot be read") && !strings.Contains(log, "unknown field") {
 		t.Errorf("the old program has stopped for another reason:\n%s", log)
 	}
+	a.update(old)
+	a.wantNotes(ledger.FirstFormNotes + 3)
+	a.must(a.CheckInvariants(t.Context()))
 }
 
 // settledCase opens a case of XA that has no duty left.
