@@ -160,7 +160,7 @@ func (s *scene) close() (err error) {
 func (s *scene) setup(env *testscript.Env) error {
 	env.Setenv("EXAMPLE", filepath.Join(packageDir, "../../ops/deploy/drill.example.toml"))
 	env.Setenv("NOW", time.Now().UTC().Format(time.RFC3339))
-	if err := cutManual(env); err != nil {
+	if err := copyManuals(env); err != nil {
 		return err
 	}
 	for _, p := range s.net.Parties {

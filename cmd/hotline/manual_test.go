@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// manualCommands returns the commands of the officers' manual, up to the chapter on exercises.
+// manualCommands returns the commands of the officers' manuals.
 func manualCommands(ts *testscript.TestScript) (list []string) {
 	all, err := hotlinetest.PrintedCommands(ts.Getenv("MANUAL"), "hotline")
 	ts.Check(err)
@@ -23,21 +23,25 @@ func manualCommands(ts *testscript.TestScript) (list []string) {
 	return list
 }
 
-// cutManual copies the officers' guide, and their reference up to the chapter on exercises, to a
-// directory of their own.
-func cutManual(env *testscript.Env) error {
+// officersManuals lacks EXERCISES.md, whose commands need a running exercise.
+var officersManuals = []string{
+	"OFFICERS.md", "DESK.md", "WARNINGS.md", "ATTACKS.md", "FLOODS.md", "CRISIS.md", "REPORTS.md",
+	"OUTAGES.md", "EXPORTS.md",
+}
+
+// copyManuals copies the officers' manuals to a directory of their own.
+func copyManuals(env *testscript.Env) error {
 	dir := env.WorkDir + "/manual"
 	env.Setenv("MANUAL", dir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	for _, name := range []string{"OFFICERS.md", "CRISIS.md", "ATTACKS.md", "COMMANDS.md"} {
+	for _, name := range officersManuals {
 		text, err := os.ReadFile(filepath.Join(packageDir, "../../ops/docs", name))
 		if err != nil {
 			return err
 		}
-		part, _, _ := strings.Cut(string(text), "\n## Exercises")
-		if err := os.WriteFile(dir+"/"+name, []byte(part), 0o600); err != nil {
+		if err := os.WriteFile(dir+"/"+name, text, 0o600); err != nil {
 			return err
 		}
 	}
