@@ -45,7 +45,8 @@ import (
 //	(*) only while no request to stop awaits its last reply
 //
 // If a report names a new source or later traffic, the attack goes on, whatever the report's mark
-// says. A final report that cannot be read counts as marked "ended". When a request is retracted,
+// says. But after a list that cannot be read, no source is known to be new, and the mark "ended"
+// holds. A final report that cannot be read counts as marked "ended". When a request is retracted,
 // the victim's confirmations about that request no longer count. The victim's phrases still count
 // if the other state has ever warned it, even in a warning that was later retracted. They also
 // count while another inquiry by the victim stands. If the victim has itself warned the other

@@ -71,6 +71,8 @@ type pairReader struct {
 	unended  map[bool]bool                  // not marked ended; key: warning, or third-party report
 	named    map[string]bool                // the addresses and indicators that either party has listed
 	newest   map[hotline.Party]hotline.Time // of the traffic that each has named
+
+	hasUnreadList bool // named may lack values, because a body was not read
 }
 
 // read returns the events in the order of signing, because statements overtake each other. But the
@@ -233,7 +235,13 @@ func (r *pairReader) readReport(x *Statement) {
 		}
 		return
 	}
+	isInDoubt := r.hasUnreadList && stateIn(x.Body) == stateEnded
 	e, before := r.readSources(reports, x), r.state
+	if isInDoubt && e.news {
+		// The report may only repeat the list that we cannot read, so its mark holds.
+		e.news = false
+		defer r.add(mayAdd, x)
+	}
 	if r.restates(x) && r.warned {
 		return
 	}
@@ -280,6 +288,7 @@ func (r *pairReader) readSources(what eventKind, x *Statement) event {
 	a, e := r.attack, event{Statement: x, what: what}
 	if x.Body == nil {
 		e.what = mayAdd
+		r.hasUnreadList = true
 	}
 	if !r.Retracted(x) && (len(x.listed) > 0 || x.Kind != hotline.KindInformation) {
 		a.Lists = append(a.Lists, x)

@@ -46,6 +46,27 @@ func victimAsks(n byte, requests ...hotline.Request) Statement {
 	return x
 }
 
+// Promise: a final report is not said to name a new source only because the earlier lists cannot be
+// read, as after their key was destroyed. Its mark then holds, and the doubt stays known.
+func TestErasedListsReopenNoAttack(t *testing.T) {
+	erased := warningOf(1, "a")
+	erased.Body = nil
+	final := said(3, "XA", hotline.KindFinal, 1, 3, "a")
+	for want, list := range map[Traffic][]Statement{
+		Ended:         {erased, victimSays(2, hotline.TrafficEnded), final},
+		ReportedEnded: {erased, final},
+	} {
+		if a := fileOf(list...).Between("XB", "XA"); a.Traffic != want || !a.MayResume {
+			t.Errorf("the traffic is %q instead of %q; may resume: %t", a.Traffic, want, a.MayResume)
+		}
+	}
+
+	more := said(3, "XA", hotline.KindSupplement, 1, 3, "b")
+	if a := fileOf(erased, victimSays(2, hotline.TrafficEnded), more).Between("XB", "XA"); !a.GoesOn() {
+		t.Errorf("a report that is not marked as ended leaves the traffic %q", a.Traffic)
+	}
+}
+
 // Promise: each kind of reply gives its answer, and only a last reply can give "no result".
 func TestAnswerOfEachReply(t *testing.T) {
 	for _, c := range []struct {

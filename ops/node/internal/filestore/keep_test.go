@@ -282,6 +282,9 @@ func TestDestroyedKeyErasesFiles(t *testing.T) {
 		m.tells(old, "") // the order waits while the key is needed
 
 		nodetest.Must(t, b.keys.Group.Destroy(key))
+		if listed := m.list(desk.FilesRequest{}); len(listed) != 1 {
+			t.Errorf("before the next sweep, an erased file's name is still listed: %+v", listed)
+		}
 		b.pass(time.Hour)
 		if all := m.list(desk.FilesRequest{All: true}); len(all) != 1 || m.givesToPeer(recent) {
 			t.Errorf("listed: %+v; the peer gets the recent file: %t", all, m.givesToPeer(recent))

@@ -26,7 +26,7 @@ func (s *Store) SendFileList(ctx context.Context, r *desk.FilesRequest, send fun
 	sent := map[hotline.ID]bool{}
 	for _, t := range slices.Backward(s.index.filesWithinQuota()) {
 		v := s.viewOf(&t)
-		if !v.Whole && s.folder.Removed(v.Sealed) {
+		if s.Keys.IsDestroyed(t.key) || !v.Whole && s.folder.Removed(v.Sealed) {
 			continue // as it will be after the next sweep
 		}
 		sent[v.Sealed] = true
@@ -84,7 +84,7 @@ func (s *Store) viewOf(t *fileRef) *desk.FileView {
 // describeFile says what our group has of one file, or returns nil if this node knows nothing of
 // it. It reads no old statement, since the desk has that.
 func (s *Store) describeFile(ctx context.Context, name hotline.ID) *desk.FileView {
-	if t := s.index.find(name); t != nil {
+	if t := s.index.find(name); t != nil && !s.Keys.IsDestroyed(t.key) {
 		v := s.viewOf(t)
 		s.explainAbsence(ctx, s.newPoll(), v, len(t.to) > 0 && t.recordedAt < s.recentSince())
 		return v
