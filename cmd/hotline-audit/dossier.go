@@ -301,6 +301,10 @@ func (r *dossierFlags) remarks(sum *dossier.Dossier) (lines []string) {
 		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, or two clocks differed, so a statement or a time\n"+
 			"in them may not be genuine: the page says which.")
 	}
+	if r.check != "" {
+		lines = append(lines, "NOT PROVEN: that it has every entry of the case. Its maker can hide one, and so drop a statement,\n"+
+			"or make an honest log seem to break a rule. Before you blame a party, ask it for its own export.")
+	}
 	if sum.Contradicted != "" {
 		lines = append(lines, fmt.Sprintf("NOT PROVEN: that %s is at fault for a statement that names a checkpoint which another party's log\n"+
 			"does not have. The dossier's own page names only the sender, but that log may be the false one.\n"+
@@ -320,6 +324,11 @@ func (r *dossierFlags) remarks(sum *dossier.Dossier) (lines []string) {
 		language, _ := codebook.ParseLanguage(r.lang) // run has checked it
 		book := codebook.Open(language)
 		lines = append(lines, describeRotaLeftOut(book, r.withoutRota), book.Text("dossier.named-officers"))
+	}
+	if sum.Woken != "" {
+		lines = append(lines, fmt.Sprintf("ON CALL: the entries of passed deadlines show that %s were on call then.\n"+
+			"Ask their parties before you pass this on. A party that only waited for the other logs such entries too.",
+			hotline.Printable(strings.ReplaceAll(sum.Woken, " ", ", "))))
 	}
 	if sum.BrokenLeftOut != "" {
 		lines = append(lines, fmt.Sprintf("NOT SHOWN: a broken rule of %s that hotline-audit replay finds "+

@@ -193,6 +193,10 @@ func TestDossierShowsNoRota(t *testing.T) {
 		}
 	}
 
+	if woken := strings.Fields(sum.Woken); !slices.Contains(woken, "XB-A1") || fullSum.Woken != "" {
+		t.Errorf("the maker learns that the passed deadline shows %q", woken)
+	}
+
 	// XB-L2 and XB-A1 are on the ladder, and sign nothing in the case.
 	for _, name := range []string{"REPORT.en.html", "chronology.txt", export.FileChronology, "observations.txt"} {
 		if text := string(mustRead(t, out, name)); strings.Contains(text, "XB-L2") || strings.Contains(text, "XB-A1") {

@@ -42,6 +42,25 @@ func (d *builder) findRotas() error {
 	return nil
 }
 
+// findWoken notes what remains of the rotas that are left out. Only binary files hold it, so a
+// maker who reads the dossier before giving it away would not find it.
+func (d *builder) findWoken() error {
+	var all []string
+	for _, x := range d.exports {
+		if !x.Head.WithoutRota() {
+			continue
+		}
+		officers, err := x.OfficersWoken()
+		if err != nil {
+			return err
+		}
+		all = append(all, officers...)
+	}
+	slices.Sort(all)
+	d.sum.Woken = strings.Join(slices.Compact(all), " ")
+	return nil
+}
+
 // findBrokenRulesLeftOut tells the maker of the broken rules that may have gone with a rota, which
 // the dossier's reader cannot see. A fork has its own note.
 func (d *builder) findBrokenRulesLeftOut() error {

@@ -48,6 +48,9 @@ type Dossier struct {
 	// WithoutRota lists, separated by spaces, the parties whose rotas are left out. Whether they
 	// woke the right officers at the right times is not checked.
 	WithoutRota string `json:"without_rota,omitempty"`
+	// Woken lists, separated by spaces, the officers of those parties whom the entries of passed
+	// deadlines still name. A party that has only waited for the other has such entries too.
+	Woken string `json:"woken,omitempty"`
 	// BrokenLeftOut lists the parties whose rotas a new dossier leaves out, and of which only the
 	// given exports show a broken rule.
 	BrokenLeftOut string `json:"broken_left_out,omitempty"`
@@ -209,7 +212,8 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
 		d.writeBodyFiles, d.addBodiesToReport, d.writeAuditResultFiles, d.writePage,
-		d.writeInclusionProofs, d.findRotas, d.findBrokenRulesLeftOut, d.writeReadme, d.writeManifest} {
+		d.writeInclusionProofs, d.findRotas, d.findWoken, d.findBrokenRulesLeftOut, d.writeReadme,
+		d.writeManifest} {
 		if err := step(); err != nil {
 			return err
 		}

@@ -33,6 +33,17 @@ func (x *Dir) RotaUntil() (hotline.Time, error) {
 	return until, err
 }
 
+// OfficersWoken returns the officers whom the shown rungs and deadlines name, with repeats.
+func (x *Dir) OfficersWoken() (officers []string, err error) {
+	err = x.scanLeavesAndCheckRoot(func(_ Leaf, _ *hotline.Entry, content any) error {
+		if due, ok := content.(*hotline.Due); ok {
+			officers = append(officers, due.Targets...)
+		}
+		return nil
+	})
+	return officers, err
+}
+
 // WithoutRota reports whether the export hides the entries of which ShowsRota is true.
 func (h *Head) WithoutRota() bool { return h.Format == formatWithoutRota }
 

@@ -27,8 +27,9 @@ const showHelp = "ID is the whole id, or at least 8 of its first digits if no ot
 	"text, file and note that you may read. It names what is missing, and then fails with incomplete.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
 	"key. It names the author and the label first, and asks at a terminal. Elsewhere, another party's RED or\n" +
-	"AMBER+STRICT statement needs --yes. With --case it writes every text of the case into a folder, our detection and\n" +
-	"assessment too, but no notes and no files. It fails with incomplete if a text stays sealed.\n" +
+	"AMBER+STRICT statement needs --yes. With --case it writes every text of the case into a folder, but no notes and\n" +
+	"no files. That includes texts that no other state has seen: our detection, assessment, handovers of the case and\n" +
+	"reasons for being late. It fails with incomplete if a text stays sealed.\n" +
 	"--disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
 	"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
 	"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +
