@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	. "example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/generated"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/vectors and the generated parts of CORE.md and SPEC.md")
@@ -222,42 +223,17 @@ func TestEveryEntryMatchesSpec(t *testing.T) {
 	}
 }
 
-var marker = regexp.MustCompile(`(?s)(<!-- generated: (\w+) -->\n).*?(<!-- end -->)`)
-
 // TestGeneratedTables: both tables of contents are whole, and the tables of SPEC §4, §5.1 and §11
 // agree with the code. Run with -update to write them.
 func TestGeneratedTables(t *testing.T) {
 	core, spec := readDocument("CORE.md"), readDocument("SPEC.md")
-	coreProse, specProse := marker.ReplaceAllString(core, ""), marker.ReplaceAllString(spec, "")
+	coreProse, specProse := generated.Prose(core), generated.Prose(spec)
 	inCore := func(limit string) bool { return strings.Contains(coreProse, "`"+limit+"`") }
 	onlyInSpec := func(limit string) bool { return strings.Contains(specProse, "`"+limit+"`") && !inCore(limit) }
-	checkTables(t, "CORE.md", map[string]string{"contents": tableOfContents(core), "limits": limitsTable(t, inCore),
-		"kinds": kindsTable(), "members": membersTable()})
-	checkTables(t, "SPEC.md", map[string]string{"contents": tableOfContents(spec), "limits": limitsTable(t, onlyInSpec)})
-}
-
-func checkTables(t *testing.T, name string, tables map[string]string) {
-	t.Helper()
-	old, found := readDocument(name), 0
-	text := marker.ReplaceAllStringFunc(old, func(s string) string {
-		m := marker.FindStringSubmatch(s)
-		if tables[m[2]] != "" {
-			found++
-		}
-		return m[1] + tables[m[2]] + m[3]
-	})
-	if found != len(tables) {
-		t.Fatalf("%s has places for %d of %d tables", name, found, len(tables))
-	}
-	if text == old {
-		return
-	}
-	if !*update {
-		t.Fatalf("the generated tables of %s are outdated: run go test ./hotline -run GeneratedTables -update", name)
-	}
-	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	generated.Check(t, "CORE.md", *update, map[string]string{"contents": tableOfContents(core),
+		"limits": limitsTable(t, inCore), "kinds": kindsTable(), "members": membersTable()})
+	generated.Check(t, "SPEC.md", *update, map[string]string{"contents": tableOfContents(spec),
+		"limits": limitsTable(t, onlyInSpec)})
 }
 
 var sectionHeading = regexp.MustCompile(`(?m)^##+ (\d+(?:\.\d+)?)\.? (.*)$`)

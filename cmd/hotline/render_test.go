@@ -26,7 +26,7 @@ import (
 	"example.org/hotline/testnet/quick"
 )
 
-var update = flag.Bool("update", false, "rewrite testdata/render and testdata/pinned")
+var update = flag.Bool("update", false, "rewrite testdata/render, testdata/pinned and REFERENCE.md")
 
 // TestAlertInSixLanguages defends the promise that an officer reads another party's alert without a
 // translation. testdata/render holds the rendering of each language; -update writes them.

@@ -3,87 +3,215 @@ package ready
 // Code names a kind of finding. Codes are stable: programs may match on them.
 type Code string
 
-// The codes of readiness findings. RUNBOOK explains each.
+// The codes of readiness findings. Each comment is Markdown: TestGeneratedFindings copies it into
+// the table of RUNBOOK.md.
 const (
-	NoOfficer      Code = "no-officer"
-	KeysEnd        Code = "keys-end"
-	KeysEnded      Code = "keys-ended"
-	KeySuspended   Code = "key-suspended"
-	LadderStale    Code = "ladder-stale"
-	RotasEnd       Code = "rotas-end"
-	PeerNoLiaison  Code = "peer-no-liaison"
-	NoDirectory    Code = "no-directory"
-	ContactsOld    Code = "contacts-old"
-	ListsUnsent    Code = "lists-unsent"
-	NotRunning     Code = "not-running"
-	NoLeader       Code = "no-leader"
-	NodeSilent     Code = "node-silent"
-	NodeNotVoting  Code = "node-not-voting"
-	NodeLags       Code = "node-lags"
-	MixedVersions  Code = "mixed-versions"
-	NoChannel      Code = "no-channel"
+	// No officer has a valid key for one of these tasks: acknowledge, report, release, set the
+	// ladder. See [Renew keys](KEYS.md#renew-the-officers-keys).
+	NoOfficer Code = "no-officer"
+	// Officers' keys expire within 90 days. See [Renew keys](KEYS.md#renew-the-officers-keys).
+	KeysEnd Code = "keys-end"
+	// Officers' keys expired in the last 90 days. See [Renew
+	// keys](KEYS.md#renew-the-officers-keys).
+	KeysEnded Code = "keys-ended"
+	// An authority has suspended a key. See [A key is lost](KEYS.md#a-key-is-lost-or-stolen).
+	KeySuspended Code = "key-suspended"
+	// The ladder names an officer who cannot act, or a liaison of the other seat. See
+	// [Rota](ROTA.md) and [Ladder](PAGING.md#ladder).
+	LadderStale Code = "ladder-stale"
+	// The rotas end within 14 days, or have ended. See [Rota](ROTA.md).
+	RotasEnd Code = "rotas-end"
+	// Another party has no officer with a valid key for acknowledging.
+	PeerNoLiaison Code = "peer-no-liaison"
+	// A party's directory is missing.
+	NoDirectory Code = "no-directory"
+	// The telephone numbers were not [confirmed](#confirm-the-contacts) in time.
+	ContactsOld Code = "contacts-old"
+	// A party joined after you last sent your contacts or networks. If that party must not get your
+	// lists, send them again to all other parties.
+	ListsUnsent Code = "lists-unsent"
+	// The command cannot reach the node. If you also see `disk-full`, make room first.
+	NotRunning Code = "not-running"
+	// This node sees [no leader](#the-group-has-no-leader), or [no leader
+	// lasts](MACHINES.md#nodes-at-other-sites).
+	NoLeader Code = "no-leader"
+	// A node has not answered for about 20 seconds. If it runs, check its `listen` and the
+	// firewalls. If it is lost and the others have a leader, [replace
+	// it](MACHINES.md#replace-a-machine).
+	NodeSilent Code = "node-silent"
+	// A node is in the directory, but has not [joined the group](MACHINES.md#replace-a-machine).
+	NodeNotVoting Code = "node-not-voting"
+	// A node has fewer log entries than its group.
+	NodeLags Code = "node-lags"
+	// The nodes run different [versions](UPGRADING.md#update-the-nodes).
+	MixedVersions Code = "mixed-versions"
+	// A node has no [channel](PAGING.md#wake-people) for sending pages.
+	NoChannel Code = "no-channel"
+	// A node lacks a [channel](PAGING.md#wake-people) that the ladder names.
 	ChannelMissing Code = "channel-missing"
-	ChannelFails   Code = "channel-fails"
-	NoAddress      Code = "no-address"
+	// A [channel failed](PAGING.md#a-channel-fails) at its last attempt, or failed for one officer.
+	ChannelFails Code = "channel-fails"
+	// A node lacks an [address](PAGING.md#change-an-officers-address) for an officer who would be
+	// paged.
+	NoAddress Code = "no-address"
+	// The nodes have different [addresses](PAGING.md#change-an-officers-address) for an officer, so
+	// a page may go to an old telephone.
 	AddressDiffers Code = "address-differs"
-	ConfigChanged  Code = "config-changed"
-	DiskFull       Code = "disk-full"
-	ClockWrong     Code = "clock-wrong"
-	ClockJumped    Code = "clock-jumped"
-	LogTimeAhead   Code = "log-time-ahead"
-	LineDown       Code = "line-down"
-	CannotSign     Code = "cannot-sign"
-	Recovering     Code = "recovering"
-	LadderLost     Code = "ladder-lost"
-	ClosedEarly    Code = "closed-early"
-	PeerLostLog    Code = "peer-lost-log"
-	SendAgain      Code = "send-again"
-	WrongKeys      Code = "wrong-keys"
-	BadDocument    Code = "bad-document"
-	BackupOld      Code = "backup-old"
-	SensorDeaf     Code = "sensor-deaf"
-	GatewayFails   Code = "gateway-fails"
-	ProxyFails     Code = "proxy-fails"
-	NotWitnessed   Code = "not-witnessed"
-	PeerForked     Code = "peer-forked"
-	Flood          Code = "flood"
-	Alarm          Code = "alarm" // an alarm from a node too old to report codes
-	More           Code = "more"
-
+	// `hotlined.toml`, or a file with a secret, has changed since the node [read
+	// it](PAGING.md#reload-the-channels).
+	ConfigChanged Code = "config-changed"
+	// Free space is below both 10 % and 20 GiB, or free inodes are below both 10 % and 10,000. It
+	// is `broken` below both 2 % and 256 MiB, or both 2 % and 100 inodes.
+	DiskFull Code = "disk-full"
+	// The [clocks](#clocks) of two nodes differ by more than 2 seconds.
+	ClockWrong Code = "clock-wrong"
+	// A machine's [clock](#clocks) jumped.
+	ClockJumped Code = "clock-jumped"
+	// The log's time is more than 5 minutes ahead of the [clock](#clocks).
+	LogTimeAhead Code = "log-time-ahead"
+	// A line is [`down`](#a-line-is-down) or [`silent`](#a-line-is-silent). Or an amendment removed
+	// our party while our nodes were offline.
+	LineDown Code = "line-down"
+	// A node waits for an answer from the other parties, or has lost log entries that it signed.
+	// Look for [an old disk](#a-node-has-an-old-or-empty-disk) first. If no node can sign, see [A
+	// snapshot was reverted](#a-snapshot-was-reverted).
+	CannotSign Code = "cannot-sign"
+	// A [recovery](RECOVERY.md#recover-from-total-loss) from total loss is not finished.
+	Recovering Code = "recovering"
+	// The ladder was not set again after a [recovery](RECOVERY.md#recover-from-total-loss).
+	LadderLost Code = "ladder-lost"
+	// Our recovery closed the old log, but another party has seen later entries of that log. See
+	// [An absent party](RECOVERY.md#an-absent-party).
+	ClosedEarly Code = "closed-early"
+	// Another party lost its log; our warnings are being delivered again.
+	PeerLostLog Code = "peer-lost-log"
+	// Another party lost its log, and refused a statement that we delivered again. Or [our nodes
+	// have lost a statement](COMMANDS.md#after-our-nodes-lost-a-statement) of this desk.
+	SendAgain Code = "send-again"
+	// A node lacks the [group keys](KEYS.md#rotate-the-groups-keys) that the directory lists.
+	// Another node leads instead.
+	WrongKeys Code = "wrong-keys"
+	// A document's file is damaged or refused. Or the node cannot store a document.
+	BadDocument Code = "bad-document"
+	// A node has had no good [backup](RECOVERY.md#back-up) for two days. If you back up in another
+	// way, set `backups = "elsewhere"`.
+	BackupOld Code = "backup-old"
+	// A sensor's file is missing or unreadable, some of its lines were lost or skipped, or the
+	// queue of hits is full. See [Sensor faults](SENSORS.md#sensor-faults).
+	SensorDeaf Code = "sensor-deaf"
+	// The node cannot send or receive an envelope or a mail. See
+	// [Gateway](GATEWAY.md#envelopes-through-a-gateway).
+	GatewayFails Code = "gateway-fails"
+	// The node cannot reach its [proxy](NETWORK.md#use-a-proxy). Or the proxy refuses the login, or
+	// cannot connect to another node.
+	ProxyFails Code = "proxy-fails"
+	// No witness adds its signature to our new log entries.
+	NotWitnessed Code = "not-witnessed"
+	// Another party has shown [two different histories](#another-party-shows-two-histories) of its
+	// log.
+	PeerForked Code = "peer-forked"
+	// 50 or more statements of one party wait for an acknowledgement. See [A party floods
+	// us](#a-party-floods-us).
+	Flood Code = "flood"
+	// A node of an old version reports an alarm without a code.
+	Alarm Code = "alarm"
+	// The list shows only the first 100 findings.
+	More Code = "more"
+	// A node lacks a [retired key](KEYS.md#rotate-the-groups-keys), so it cannot decrypt older
+	// statements. A key that is ordered destroyed counts while a draft or an open duty needs it.
 	RetiredKeyMissing Code = "retired-key-missing"
-	KeyNotDestroyed   Code = "key-not-destroyed"
-	AmendmentWaits    Code = "amendment-waits"
-	DeskOutdated      Code = "desk-outdated"
-	HeartbeatFails    Code = "heartbeat-fails"
-	HeartbeatMissing  Code = "heartbeat-missing"
-	RootKeyReplaced   Code = "root-key-replaced"
-	WitnessRefuses    Code = "witness-refuses"
-	directoryDiffers  Code = "directory-differs"
+	// A key is [ordered destroyed](KEYS.md#destroy-a-retired-key), but it is still needed, or the
+	// node cannot remove its file.
+	KeyNotDestroyed Code = "key-not-destroyed"
+	// A party, perhaps ours, must [update its nodes](UPGRADING.md#update-the-nodes) before it can
+	// accept a signed amendment. Or our nodes have lost an amendment that this desk has: import it
+	// again.
+	AmendmentWaits Code = "amendment-waits"
+	// An officer's desk is too old for the amended convention.
+	DeskOutdated Code = "desk-outdated"
+	// The leader's [heartbeat](PAGING.md#heartbeat) has failed three times in a row, or another
+	// fault stops it.
+	HeartbeatFails Code = "heartbeat-fails"
+	// The [heartbeat](PAGING.md#heartbeat) is configured on only some of the nodes.
+	HeartbeatMissing Code = "heartbeat-missing"
+	// An amendment gives our party a new [root key](KEYS.md#root-key), but our old root key has not
+	// signed this change.
+	RootKeyReplaced Code = "root-key-replaced"
+	// An outside witness [does not know our log or its
+	// key](WITNESSES.md#if-a-witness-does-not-cosign). If the finding says `forked or restored`,
+	// our warnings may be missing: see [A snapshot was reverted](#a-snapshot-was-reverted).
+	WitnessRefuses Code = "witness-refuses"
+	// A party cannot verify our statements, because it [holds another version of our
+	// directory](RECOVERY.md#a-party-holds-another-directory).
+	directoryDiffers Code = "directory-differs"
+	// The [clock](#clocks) of one of our nodes differs from all connected parties' clocks by more
+	// than 5 minutes.
 	clockContradicted Code = "clock-contradicted"
-	peerClock         Code = "peer-clock"
-	noLists           Code = "no-lists"
-	certificateEnds   Code = "certificate-ends"
-	noRestart         Code = "no-restart"
-	retiredKeyUsed    Code = "retired-key-used"
-	nodeKeyReplaced   Code = "node-key-replaced"
-	badSealingKey     Code = "bad-sealing-key"
-	notJoined         Code = "not-joined"
-	nodeStuck         Code = "node-stuck"
-	logUnread         Code = "log-unread"
-	nodeNotMoved      Code = "node-not-moved"
-	partyLeaving      Code = "leaving"
-	partyLeft         Code = "left"
-	deskNotSeen       Code = "desk-not-seen"
-
+	// Some parties' [clocks](#clocks) differ from ours by more than 5 minutes, but others agree
+	// with ours. Nobody is paged.
+	peerClock Code = "peer-clock"
+	// Your party has never sent its telephone numbers or its networks, or has destroyed their key.
+	// Nobody is paged. See [Numbers and networks](INSTALL.md#numbers-and-networks).
+	noLists Code = "no-lists"
+	// A [channel's certificate](PAGING.md#a-channel-fails) expires within 14 days, or has expired.
+	certificateEnds Code = "certificate-ends"
+	// The node could not restart. Its systemd unit is not enabled, or the file with its passphrase
+	// or a credential is missing. The [kit](RECOVERY.md#the-recovery-kit) has a copy.
+	noRestart Code = "no-restart"
+	// Somebody has signed in our name with a copy of an old key. See [If the thief came
+	// first](KEYS.md#if-the-thief-came-first).
+	retiredKeyUsed Code = "retired-key-used"
+	// The directory lists a new TLS key for a node, but the node still uses the old key. Restart
+	// it, [unless the finding says to wait](KEYS.md#a-nodes-disk-is-in-other-hands).
+	nodeKeyReplaced Code = "node-key-replaced"
+	// Another party cannot read our statements, because its encryption key is unusable. It must
+	// [rotate its keys](KEYS.md#rotate-the-groups-keys).
+	badSealingKey Code = "bad-sealing-key"
+	// Our party [joins](CONVENTION.md#join) on the day that is shown. Until then we cannot warn or
+	// be warned. Nobody is paged.
+	notJoined Code = "not-joined"
+	// A node is [stuck](MONITORING.md#a-stuck-node): some part of its work has made no progress for
+	// 30 seconds.
+	nodeStuck Code = "node-stuck"
+	// Nobody reads what a node writes to its terminal or journal. The node keeps working.
+	logUnread Code = "log-unread"
+	// A node does not answer at its [new address](MACHINES.md#change-a-nodes-address). Old
+	// connections work only until a restart.
+	nodeNotMoved Code = "node-not-moved"
+	// An amendment [removes our party](CONVENTION.md#leave) within 90 days. Nobody is paged.
+	partyLeaving Code = "leaving"
+	// Our party has [left the convention](CONVENTION.md#leave). We cannot warn or be warned. Nobody
+	// is paged.
+	partyLeft Code = "left"
+	// The [addresses or keys of all our nodes have changed](MACHINES.md#change-a-nodes-address).
+	// Since then, no desk has connected for one of these tasks: write, release, acknowledge.
+	deskNotSeen Code = "desk-not-seen"
+	// A removed officer's name is in use again, so pages may go to the predecessor. [Set the
+	// address](PAGING.md#change-an-officers-address), even if it is the same.
 	addressUnconfirmed Code = "address-unconfirmed"
-	diskSlow           Code = "disk-slow"
-	filesYield         Code = "files-yield"
-	filesUnlisted      Code = "files-unlisted"
-	fileLimitDiffers   Code = "file-limit-differs"
-	nodeFar            Code = "node-far"
-	notesFill          Code = "notes-fill"
-	notesFull          Code = "notes-full"
-	LogDisputed        Code = "log-disputed"
+	// A write to a node's [disk](MONITORING.md#a-stalled-disk) takes more than 3 seconds. This can
+	// also cause `cannot-sign`.
+	diskSlow Code = "disk-slow"
+	// New [files](MACHINES.md#files) will replace old ones. The node lacks room for 1 GiB, or for
+	// as much as the last 90 days brought.
+	filesYield Code = "files-yield"
+	// A node has more files than it can list. It keeps the further files, but gives them to no
+	// reader's key. When they are old, it neither copies nor deletes them.
+	filesUnlisted Code = "files-unlisted"
+	// The nodes have different values of [`delete_files_after`](MACHINES.md#files).
+	fileLimitDiffers Code = "file-limit-differs"
+	// Two of your nodes are [too far apart](MACHINES.md#nodes-at-other-sites) for the group's
+	// settings. If another node fails, the group may not keep a leader.
+	nodeFar Code = "node-far"
+	// The nodes will soon refuse internal notes. They take 100,000, but only 4,096 until all [run
+	// 0.14 or later](UPGRADING.md#update-the-nodes).
+	notesFill Code = "notes-fill"
+	// The nodes refuse internal notes, and now or soon also owners and calls for the duty director.
+	// Officers must telephone instead.
+	notesFull Code = "notes-full"
+	// Another party says that it holds another history of our log, but has shown no proof. Our
+	// nodes go on signing. See [A snapshot was reverted](#a-snapshot-was-reverted).
+	LogDisputed Code = "log-disputed"
 )
 
 const (

@@ -1,25 +1,25 @@
 package ready
 
 import (
-	"os"
+	"flag"
 	"slices"
-	"strings"
 	"testing"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet/generated"
 )
 
-// Promise: the runbook explains every code.
-func TestRunbookExplainsEachCode(t *testing.T) {
-	book, err := os.ReadFile("../../ops/docs/RUNBOOK.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+var update = flag.Bool("update", false, "rewrite the table of findings in RUNBOOK.md")
+
+// Promise: the runbook explains every code, in the words of its comment.
+func TestGeneratedFindings(t *testing.T) {
+	meanings := generated.Codes(t, "codes.go")
 	for code := range usual {
-		if !strings.Contains(string(book), "\n| `"+string(code)+"` |") {
-			t.Errorf("RUNBOOK.md has no row for %s", code)
+		if meanings[string(code)] == "" {
+			t.Errorf("codes.go has no constant of the type Code for %s", code)
 		}
 	}
+	generated.Check(t, "../../ops/docs/RUNBOOK.md", *update, map[string]string{"findings": meanings.Table()})
 }
 
 // Promise: the console has a title for every code. The codebook's test asks for its translations.

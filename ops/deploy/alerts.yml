@@ -1,4 +1,4 @@
-# Alerts of Prometheus for the technicians of a party: one for each row of the table "Reference" in MONITORING.md. Each alert's "action" says what to do.
+# Alerts of Prometheus for the technicians of a party. MONITORING.md, Reference, lists their metrics. Each alert's "action" says what to do.
 #
 #   rule_files: [alerts.yml]
 #   scrape_configs:

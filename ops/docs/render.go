@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"html"
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -34,8 +35,12 @@ const frame = `<!doctype html>
 </html>
 `
 
+// commentLine matches the marks around a generated table. They are for tests, not for readers.
+var commentLine = regexp.MustCompile(`(?m)^<!-- .* -->$`)
+
 // render turns one manual into a page of HTML.
 func render(source []byte) ([]byte, error) {
+	source = commentLine.ReplaceAll(source, nil)
 	markdown := goldmark.New(goldmark.WithExtensions(extension.Table))
 	document := markdown.Parser().Parse(text.NewReader(source))
 	var title string

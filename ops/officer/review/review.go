@@ -30,59 +30,138 @@ import (
 // Code names a kind of caution for programs. A code keeps its meaning in later releases.
 type Code string
 
-// The codes. INTEGRATORS.md has their meanings.
+// The codes. Each comment is Markdown: TestGeneratedCautions copies it into a table of
+// INTEGRATORS.md.
 const (
-	NotReleasable  Code = "not-releasable"
-	Misdirected    Code = "misdirected"
-	WeAreAttacked  Code = "we-are-attacked"
-	WeAreOrigin    Code = "we-are-origin"
-	AttackerEnd    Code = "attacker-end"
-	NotBlocked     Code = "not-blocked"
-	VictimAddress  Code = "victim-address"
-	PassedOn       Code = "passed-on"
-	Withheld       Code = "withheld"
+	// The draft cannot be released. The error has the code of the cause, such as `stale` for a
+	// draft that is out of date.
+	NotReleasable Code = "not-releasable"
+	// The addressee gets no target addresses. Another state lists them, perhaps in [another
+	// convention](INSTALL.md#a-second-convention), but is not warned. It stops only if the
+	// addressee has sent its list of networks.
+	Misdirected Code = "misdirected"
+	// The addresses in a warning show an attack on our own state. In a follow-up: an attack from
+	// the warned state.
+	WeAreAttacked Code = "we-are-attacked"
+	// The addresses in an inquiry show an attack from our own state.
+	WeAreOrigin Code = "we-are-origin"
+	// A target may be [the attacker's server](COMMANDS.md#which-end-is-the-attackers), a sinkhole
+	// or a resolver. It stops only the author of what another state would read.
+	AttackerEnd Code = "attacker-end"
+	// An indicator includes a target's address, so exports will not block that indicator.
+	NotBlocked Code = "not-blocked"
+	// The statement names a third state's victim. It needs `--allow-address`.
+	VictimAddress Code = "victim-address"
+	// The nodes report on a delivery or a line, or test that a person answers.
+	PassedOn Code = "passed-on"
+	// Hotline left out another state's RED or AMBER+STRICT value.
+	Withheld Code = "withheld"
+	// The statement names another address of a third state, or one that only a state of another
+	// convention lists, even if it is left out.
 	ForeignAddress Code = "foreign-address"
-	StricterValue  Code = "stricter-value"
-	WiderLabel     Code = "wider-label"
-	PassedBack     Code = "passed-back"
+	// A value in the statement has a stricter label than the statement.
+	StricterValue Code = "stricter-value"
+	// The case has a stricter label than the statement.
+	WiderLabel Code = "wider-label"
+	// Our reply is about another state's answer, which has a stricter label. It stops only if the
+	// reply repeats that answer.
+	PassedBack Code = "passed-back"
+	// A state to which we forwarded the request has refused it, or has retracted its answer. Or its
+	// answer differs from our reply, or covers fewer sources.
 	FurtherAnswers Code = "further-answer"
-	LessUrgent     Code = "less-urgent"
-	Retracts       Code = "retracts"
+	// The warning is less urgent than its assessment.
+	LessUrgent Code = "less-urgent"
+	// The correction retracts reports or a request, or the retraction also takes back lists and
+	// later rounds of a flood.
+	Retracts Code = "retracts"
+	// Another statement of ours still lists the wrong address, or a retraction leaves a list or a
+	// round of its flood.
 	WrongElsewhere Code = "wrong-elsewhere"
-	Relisted       Code = "relisted"
-	VictimNews     Code = "victim-news"
-	DraftWaits     Code = "draft-waits"
-	Unchecked      Code = "unchecked"
-	Unassessed     Code = "unassessed"
-	Alone          Code = "alone"
-	Repeated       Code = "repeated"
-	OtherTarget    Code = "other-target"
-	UndoesList     Code = "undoes-list"
-
-	NotPassed      Code = "not-passed"
-	AskedTwice     Code = "asked-twice"
-	FurtherOpen    Code = "further-open"
-	Overtaken      Code = "overtaken"
-	EarlierCall    Code = "earlier-call"
-	NoVote         Code = "no-vote"
-	LineDown       Code = "line-down"
+	// The statement names a retracted address, or its list of sources has one that a correction
+	// takes back.
+	Relisted Code = "relisted"
+	// Since the draft was written, the victim has named new sources, or said that the traffic
+	// continues. That stops a final report, or an answer to a request to stop. If the draft asks to
+	// stop traffic that is since said to have ended, only a person is asked.
+	VictimNews Code = "victim-news"
+	// Another follow-up, or another answer to the same request, waits for release.
+	DraftWaits Code = "draft-waits"
+	// Hotline could not read or compare something, such as the case, a label, a list of networks or
+	// an attached file.
+	Unchecked Code = "unchecked"
+	// The warning goes to a party that the assessment does not name.
+	Unassessed Code = "unassessed"
+	// The statement usually has two signatures, but would be sent with one.
+	Alone Code = "alone"
+	// The event is already reported.
+	Repeated Code = "repeated"
+	// `inquire --by-state` opens a new case with a state whose attack on another target goes on.
+	// Check the target.
+	OtherTarget Code = "other-target"
+	// Our list of networks or contacts would undo a colleague's last change.
+	UndoesList Code = "undoes-list"
+	// The adviser does not get one of the statements.
+	NotPassed Code = "not-passed"
+	// A similar request exists.
+	AskedTwice Code = "asked-twice"
+	// We say that we have stopped the traffic. But a state to which we forwarded the request has
+	// not said so of its part, or we have since disputed that.
+	FurtherOpen Code = "further-open"
+	// The automatic warning was already sent.
+	Overtaken Code = "overtaken"
+	// A further call for consultations leaves out a state of the call that it replaces. That state
+	// keeps the earlier time.
+	EarlierCall Code = "earlier-call"
+	// Our position on a question is not counted: we have no vote, or the question has closed.
+	NoVote Code = "no-vote"
+	// The line to an addressee is down.
+	LineDown Code = "line-down"
+	// The warning lacks some source addresses, because their targets were left out.
 	SourcesMissing Code = "sources-missing"
-	HitMarking     Code = "hit-marking"
-	OnlyText       Code = "only-text"
-	BothEnds       Code = "both-ends"
-	Spared         Code = "spared"
-	NoSourcePort   Code = "no-source-port"
-	SealedWord     Code = "sealed-word"
-	Targets        Code = "targets"
-	Marking        Code = "marking"
-	LeftOut        Code = "left-out"
-	Input          Code = "input"
-	OtherSources   Code = "other-sources"
-	Announced      Code = "announced"
-	OtherCase      Code = "other-case"
-	WakesNobody    Code = "wakes-nobody"
-	NoFacts        Code = "no-facts"
-	RaisedLabel    Code = "raised-label"
+	// The sensor's hit has its own label or status.
+	HitMarking Code = "hit-marking"
+	// Tools will not recognise an indicator.
+	OnlyText Code = "only-text"
+	// An address is both a source and a target. Or an indicator lies in the warned state's
+	// networks, or is another member's whole network. Check whether exports should block it.
+	BothEnds Code = "both-ends"
+	// Exports will [not block](COMMANDS.md#values-that-are-spared) a value, such as a public
+	// resolver, or the receiver's own network in a warning.
+	Spared Code = "spared"
+	// A request to stop names a source without its port. A provider may need the port to find the
+	// subscriber.
+	NoSourcePort Code = "no-source-port"
+	// The message says whether the traffic has ended, but auditors cannot read it.
+	SealedWord Code = "sealed-word"
+	// The caution says which party gets which targets.
+	Targets Code = "targets"
+	// The input has its own label or status.
+	Marking Code = "marking"
+	// Some rows or words are left out, some parties of `--to all`, or the urgency or label of a
+	// repeated `detect --key`.
+	LeftOut Code = "left-out"
+	// The caution says how Hotline read the input, or which option it could not use.
+	Input Code = "input"
+	// A new request has sources that are not its addressee's. It stops only if another addressee
+	// lists one. `inquire --by-state` divides them.
+	OtherSources Code = "other-sources"
+	// A source matches an advance notice, whose id is in `notice`. That proves nothing. Without
+	// `notice`, the caution counts further notices, or says which were not compared.
+	Announced Code = "announced"
+	// In a case of the last 7 days, another party calls the traffic of a source an accident, or
+	// somebody lists the same hash, domain or link. The id is in `related`, and the label of the
+	// quoted values in `tlp`. Without `related`, the caution counts further cases, or says that
+	// none were compared.
+	OtherCase Code = "other-case"
+	// The statement is urgent and has words, but needs no acknowledgement, so it pages nobody.
+	WakesNobody Code = "wakes-nobody"
+	// A warning to a further party has neither the title, the words nor the addresses that others
+	// got in its case.
+	NoFacts Code = "no-facts"
+	// The statement gets a stricter label than the default, because one of its values, or an
+	// earlier request about the same flood, has that label. `--tlp` chooses another, if the command
+	// has that option.
+	RaisedLabel Code = "raised-label"
 )
 
 // notes lists the codes that are worth no question, unless a caution is a doubt. A person is asked
