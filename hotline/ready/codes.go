@@ -60,8 +60,8 @@ const (
 	// `hotlined.toml`, or a file with a secret, has changed since the node [read
 	// it](PAGING.md#reload-the-channels).
 	ConfigChanged Code = "config-changed"
-	// Free space is below both 10 % and 20 GiB, or free inodes are below both 10 % and 10,000. It
-	// is `broken` below both 2 % and 256 MiB, or both 2 % and 100 inodes.
+	// Free space is below both 10 % and 20 GiB, or free inodes are below both 10 % and 10,000. For
+	// the severity `broken`, the limits are 2 % and 256 MiB, or 2 % and 100 inodes.
 	DiskFull Code = "disk-full"
 	// The [clocks](#clocks) of two nodes differ by more than 2 seconds.
 	ClockWrong Code = "clock-wrong"
@@ -155,8 +155,9 @@ const (
 	noLists Code = "no-lists"
 	// A [channel's certificate](PAGING.md#a-channel-fails) expires within 14 days, or has expired.
 	certificateEnds Code = "certificate-ends"
-	// The node could not restart. Its systemd unit is not enabled, or the file with its passphrase
-	// or a credential is missing. The [kit](RECOVERY.md#the-recovery-kit) has a copy.
+	// The node will not be able to restart. Its systemd unit is not enabled, or the file with its
+	// passphrase or a credential is missing. Copy that file from the
+	// [kit](RECOVERY.md#the-recovery-kit).
 	noRestart Code = "no-restart"
 	// Somebody has signed in our name with a copy of an old key. See [If the thief came
 	// first](KEYS.md#if-the-thief-came-first).

@@ -52,12 +52,13 @@ const (
 	NotBlocked Code = "not-blocked"
 	// The statement names a third state's victim. It needs `--allow-address`.
 	VictimAddress Code = "victim-address"
-	// The nodes report on a delivery or a line, or test that a person answers.
+	// Another state's RED or AMBER+STRICT value would go to a third state. `--allow-address` passes
+	// it for the addresses that it names.
 	PassedOn Code = "passed-on"
 	// Hotline left out another state's RED or AMBER+STRICT value.
 	Withheld Code = "withheld"
-	// The statement names another address of a third state, or one that only a state of another
-	// convention lists, even if it is left out.
+	// The statement names a third state's address that is not a victim's. Or only a state of
+	// another convention lists an address, even one that is left out.
 	ForeignAddress Code = "foreign-address"
 	// A value in the statement has a stricter label than the statement.
 	StricterValue Code = "stricter-value"
@@ -80,9 +81,9 @@ const (
 	// The statement names a retracted address, or its list of sources has one that a correction
 	// takes back.
 	Relisted Code = "relisted"
-	// Since the draft was written, the victim has named new sources, or said that the traffic
-	// continues. That stops a final report, or an answer to a request to stop. If the draft asks to
-	// stop traffic that is since said to have ended, only a person is asked.
+	// Since the draft was written, the victim has named new sources, or said whether the traffic
+	// continues. It stops only a final report, or an answer to a request to stop, if the traffic
+	// continues or has new sources.
 	VictimNews Code = "victim-news"
 	// Another follow-up, or another answer to the same request, waits for release.
 	DraftWaits Code = "draft-waits"
