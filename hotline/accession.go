@@ -6,7 +6,7 @@ import (
 )
 
 // This file handles accession. If the convention names a depositary, a state joins with only its
-// own signature and the depositary's (SPEC §5.1 rule 13).
+// own signature and the depositary's (CORE §5.1 rule 13).
 
 // addsMemberByAccession reports whether c lists an acceded member that the previous version lacks.
 func (c *Convention) addsMemberByAccession(before *SignedConvention) bool {

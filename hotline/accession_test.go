@@ -9,7 +9,7 @@ import (
 
 // TestAccessionNeedsTheDepositaryAlone: a state joins an open convention by its own signature and
 // that of the depositary. The accession changes nothing else, and the member votes only after an
-// amendment has confirmed it (SPEC §5.1 rule 13).
+// amendment has confirmed it (CORE §5.1 rule 13).
 func TestAccessionNeedsTheDepositaryAlone(t *testing.T) {
 	w := newWorld()
 	d := hotlinetest.NewParty("XD", "1")

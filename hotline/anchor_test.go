@@ -84,7 +84,7 @@ func respeltLine(line string) string {
 	return body[:len(body)-1] + string(body[len(body)-1]+1) + "==\n"
 }
 
-// Promise: an anchor has one encoding, and any other is refused as malformed (SPEC §7.13).
+// Promise: an anchor has one encoding, and any other is refused as malformed (CORE §7.13).
 func TestAnchorHasOneForm(t *testing.T) {
 	w := newWorld()
 	a, err := ParseAnchor(anchorOf(t, w, 7, anchorLines(t, w, 7)))

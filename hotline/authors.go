@@ -3,7 +3,7 @@ package hotline
 import "slices"
 
 // CheckAuthors checks that the authors of a statement were allowed to sign it at a time, by this
-// directory (SPEC §3.5). Verify checks the signatures.
+// directory (CORE §3.5). Verify checks the signatures.
 func (d *SignedDirectory) CheckAuthors(st *Statement, t Time) error {
 	h := &st.Header
 	rules := h.Kind.Rules()

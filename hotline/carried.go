@@ -1,7 +1,7 @@
 package hotline
 
 // Carried returns the assessment that an automatic alert embeds, or nil for every
-// other statement. Only the assessment has a sealed body (SPEC §4.8). Its signature
+// other statement. Only the assessment has a sealed body (CORE §4.8). Its signature
 // is not verified here.
 func (s *Statement) Carried() *Statement {
 	if s.Header.Kind != KindAutomaticAlert {

@@ -12,7 +12,7 @@ import (
 )
 
 // Signed, logged and sent data is deterministic CBOR (RFC 8949 §4.2.1) with exactly one encoding
-// for each value (SPEC §2). These options still accept some non-canonical input, so Unmarshal also
+// for each value (CORE §2). These options still accept some non-canonical input, so Unmarshal also
 // re-encodes and compares.
 var (
 	encoder = mustMode(cbor.EncOptions{
@@ -91,7 +91,7 @@ func Unmarshal(b []byte, v any, max int) error {
 	if err != nil {
 		return Refuse(CodeMalformed, "cannot encode again: %v", err)
 	}
-	return Refuse(CodeMalformed, "not the one encoding of its value (SPEC §2): %s", describeDifference(b, again))
+	return Refuse(CodeMalformed, "not the one encoding of its value (CORE §2): %s", describeDifference(b, again))
 }
 
 // unmarshalPart is like Unmarshal, but the refusal's own text begins with the name of the part. A

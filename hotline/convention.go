@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/seal"
 )
 
-// KindConvention carries one version of the convention (SPEC §5.1). Every party's root key signs
+// KindConvention carries one version of the convention (CORE §5.1). Every party's root key signs
 // version 1, with 32 zero bytes in place of the convention's id. The id is the SHA-256 of version
 // 1's payload. A later version needs the signatures of the share in Amend, and of every root key
 // that is new in it. A convention travels as a document, not as a delivered statement.
@@ -46,7 +46,7 @@ type Convention struct {
 	Translations []Translation `cbor:"14,keyasint,omitempty" json:"translations,omitempty"`
 }
 
-// Member is one member of a convention. Its type determines what it may do (SPEC §5.1).
+// Member is one member of a convention. Its type determines what it may do (CORE §5.1).
 type Member struct {
 	Party    Party       `cbor:"1,keyasint" json:"party"`
 	Root     keys.Public `cbor:"2,keyasint" json:"root"`
@@ -89,7 +89,7 @@ const (
 	MaxSuite = Suite3 // the newest suite that this program supports
 )
 
-// The reservations that a party may make (SPEC §5.2).
+// The reservations that a party may make (CORE §5.2).
 const (
 	// With ReserveAutomaticAlert, the party's group sends no automatic alerts. The missed deadline
 	// is still recorded.
@@ -105,7 +105,7 @@ type Durations [4]int64
 // At returns the duration for precedence p.
 func (d Durations) At(p Precedence) int64 { return d[p-1] }
 
-// Terms hold the agreed deadlines, in milliseconds (SPEC §6.4).
+// Terms hold the agreed deadlines, in milliseconds (CORE §6.4).
 type Terms struct {
 	Profile string `cbor:"1,keyasint" json:"profile"`
 	// time allowed from a detection to its assessment
@@ -296,7 +296,7 @@ func (t *Terms) Validate() error {
 	return nil
 }
 
-// Validate checks one convention version on its own, without comparing it to the previous one (SPEC
+// Validate checks one convention version on its own, without comparing it to the previous one (CORE
 // §5.1).
 func (c *Convention) Validate() error {
 	switch {
@@ -416,7 +416,7 @@ func (c *Convention) Member(p Party) *Member {
 }
 
 // WitnessesOf lists the members that cosign the checkpoints of p's log, observers first; nil if p
-// is no member (SPEC §7.8).
+// is no member (CORE §7.8).
 func (c *Convention) WitnessesOf(p Party) []Party {
 	return c.WitnessesAmong(p, func(Party) bool { return true })
 }
@@ -610,7 +610,8 @@ func ConventionHeader(c *Convention, id ID, signers []keys.Public, from Party, i
 }
 
 // OpenSealed decrypts the sealed body of a statement with a party's sealing key. It also returns
-// the blinding value, with which this one body can be disclosed to others (SPEC §3.6).
+// the blinding value, with which this one body can be disclosed to others (CORE §3.6 and
+// SPEC §3.6).
 func (s *Statement) OpenSealed(key *keys.SealingPrivate) (blind [32]byte, body []byte, err error) {
 	h := &s.Header
 	blind, body, err = seal.OpenBody(s.Payload, BodyContext(h.Convention, h.From, h.Status), h.Commitment, key)

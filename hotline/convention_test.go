@@ -69,7 +69,7 @@ func TestConventionIDIsItsContent(t *testing.T) {
 }
 
 // TestAmendmentRules: an amendment needs its share of the parties, new members, members with a new
-// root key, and the chain of versions (SPEC §5.1).
+// root key, and the chain of versions (CORE §5.1).
 func TestAmendmentRules(t *testing.T) {
 	w := newWorld()
 	d := hotlinetest.NewParty("XD", "1")

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// Cosigned names a party that cosigned a checkpoint with both its witness keys (SPEC §7.8). Seconds
+// Cosigned names a party that cosigned a checkpoint with both its witness keys (CORE §7.8). Seconds
 // is the Unix time of the later cosignature, by that party's clock.
 type Cosigned struct {
 	Party   Party  `json:"party"`

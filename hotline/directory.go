@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// KindDirectory carries one party's directory (SPEC §5.3). The party's root key signs it, and its
+// KindDirectory carries one party's directory (CORE §5.3). The party's root key signs it, and its
 // numbers only increase. It is distributed as a document, not delivered as a statement.
 var KindDirectory = registerKind(Rules{
 	Kind: 16, Name: "directory", Class: ByRoots,
@@ -53,7 +53,7 @@ type Directory struct {
 func (d *Directory) KeepsLog() bool { return d.Generation > 0 }
 
 // ClosedLog is the last head of the log's previous generation. The root key closed that log when it
-// opened the present one (SPEC §7.5).
+// opened the present one (CORE §7.5).
 type ClosedLog struct {
 	_    struct{} `cbor:",toarray"`
 	Size uint64   `json:"size"`
@@ -102,7 +102,7 @@ func (o *Officer) Has(roles ...Role) bool {
 // IsReader reports whether the key belongs to a program that only reads.
 func (o *Officer) IsReader() bool { return o.Has(readOnlyRoles...) }
 
-// InForce reports whether the officer may sign at t (SPEC §5.3 rule 5).
+// InForce reports whether the officer may sign at t (CORE §5.3 rule 5).
 func (o *Officer) InForce(t Time) bool {
 	return o.From <= t && t < o.Until && (o.Revoked == 0 || t < o.Revoked)
 }
@@ -262,7 +262,7 @@ type ListedKey struct {
 	Place string
 }
 
-// ListedKeys returns the signing keys in the order of their proofs of possession (SPEC §5.3 rule
+// ListedKeys returns the signing keys in the order of their proofs of possession (CORE §5.3 rule
 // 10).
 func (d *Directory) ListedKeys() []ListedKey {
 	var list []ListedKey
@@ -322,7 +322,7 @@ func (d *Directory) checkPossessionProofLengths() error {
 }
 
 // verifyPossessionProofs checks that the party holds every signing key that it lists. Otherwise a
-// party could list a key copied from another party's directory (SPEC §5.3 rule 10).
+// party could list a key copied from another party's directory (CORE §5.3 rule 10).
 func (d *Directory) verifyPossessionProofs() error {
 	for i, k := range d.ListedKeys() {
 		if !VerifyPossession(d.Party, k.Key, d.Possession[i]) {
@@ -480,7 +480,7 @@ func decodeDirectory(raw []byte, c *SignedConvention) (*SignedDirectory, error) 
 }
 
 // NewestNaming returns the newest version of the convention that lists p as a member, so that the
-// directory of a party that has left can still be verified (SPEC §5.3). If no version lists p it
+// directory of a party that has left can still be verified (CORE §5.3). If no version lists p it
 // returns the newest one, or nil if versions is empty.
 func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 	if len(versions) == 0 {

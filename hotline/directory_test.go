@@ -79,7 +79,7 @@ func TestNoKeyStandsTwice(t *testing.T) {
 }
 
 // TestDirectoryProvesPossession: no party lists a key of another party, with or without the owner's
-// proof. A proof is valid in every directory of its party, under any number and convention (SPEC
+// proof. A proof is valid in every directory of its party, under any number and convention (CORE
 // §5.3 rule 10).
 func TestDirectoryProvesPossession(t *testing.T) {
 	w := newWorld()

@@ -12,7 +12,7 @@ import (
 )
 
 // TestSecondEncodingsAreRefused: every non-canonical encoding of a statement is refused as
-// malformed (SPEC §2).
+// malformed (CORE §2).
 func TestSecondEncodingsAreRefused(t *testing.T) {
 	w := newWorld()
 	raw := w.a.LineTest(at, "XB", 1, 2).Raw
@@ -124,8 +124,8 @@ var (
 	someConventionHex = "5820c0" + strings.Repeat("00", 30) + "c1"
 )
 
-// TestSignedContextsAreTheirArrays: the contexts of signatures and page keys are the arrays of SPEC
-// §3.3 and §6.10. With other bytes, no stored signature would verify.
+// TestSignedContextsAreTheirArrays: the contexts of signatures and page keys are the arrays of CORE
+// §3.3 and SPEC §6.10. With other bytes, no stored signature would verify.
 func TestSignedContextsAreTheirArrays(t *testing.T) {
 	for index, indexHex := range map[uint64]string{0: "00", 23: "17", 24: "1818", 1 << 40: "1b0000010000000000"} {
 		want := sha256.Sum256(unhex(fmt.Sprintf("856c%x%s62%x01%s", "hotline/page", someConventionHex, "XA", indexHex)))
@@ -145,7 +145,7 @@ func TestSignedContextsAreTheirArrays(t *testing.T) {
 	}
 }
 
-// TestEntriesKeepTheirBytes: an entry is the array of SPEC §7.2, which ends with its content. A
+// TestEntriesKeepTheirBytes: an entry is the array of CORE §7.2, which ends with its content. A
 // receiver rebuilds the same leaf from the sender's entry.
 func TestEntriesKeepTheirBytes(t *testing.T) {
 	salt, saltHex := [16]byte{7}, "5007"+strings.Repeat("00", 15)

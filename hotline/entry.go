@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 )
 
-// EntryType is the type of a log entry (SPEC §7.2). Numbers are never reused.
+// EntryType is the type of a log entry (CORE §7.2 and SPEC §7.2). Numbers are never reused.
 type EntryType uint64
 
 const (
@@ -42,7 +42,7 @@ const (
 )
 
 // Scope names the parties and the case that an entry concerns, so that a log can be shown in part
-// (SPEC §7.3). Parties are sorted; a common scope has none.
+// (CORE §7.3 and SPEC §7.3). Parties are sorted; a common scope has none.
 type Scope struct {
 	_       struct{}   `cbor:",toarray"`
 	Class   ScopeClass `json:"class"`
@@ -73,7 +73,7 @@ type Parts struct {
 // Marks flag irregularities of a statement that was accepted anyway.
 type Marks uint64
 
-// The marks that a log entry can put on a statement (SPEC §6.2, §3.7).
+// The marks that a log entry can put on a statement (CORE §6.2, §3.7).
 const (
 	MarkTimeUnproven Marks = 1 << iota // no quorum of the nodes' clocks confirmed the time
 	MarkSkewed                         // the issued time is far from the entry's time

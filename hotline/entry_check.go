@@ -2,8 +2,8 @@ package hotline
 
 import "slices"
 
-// content is the typed content of an entry. Validate checks the entry in isolation, against SPEC
-// §7.2; the ledger decides whether it is valid at its index in the log.
+// content is the typed content of an entry. Validate checks the entry in isolation, against
+// CORE §7.2 and SPEC §7.2; the ledger decides whether it is valid at its index in the log.
 type content interface{ Validate() error }
 
 // proofCarrier is an entry's content that embeds tenders or receipts. parts validates it like
@@ -28,7 +28,7 @@ func malformedError(err error) error {
 	return Refuse(CodeMalformed, "%v", err)
 }
 
-// hasOnlyDefinedBits reports whether m holds only the marks of SPEC §3.7.
+// hasOnlyDefinedBits reports whether m holds only the marks of CORE §3.7.
 func (m Marks) hasOnlyDefinedBits() bool { return m <= MarkTimeUnproven|MarkSkewed|MarkRevokedSince }
 
 // Validate requires a party, a generation, a convention id and a rules version.

@@ -55,7 +55,7 @@ func (w *Witnessed) Validate() error {
 	return malformedError(checkParties("checkpoints", parties, MaxParties))
 }
 
-// SplitOrigin parses the origin of a party's log (SPEC §7.5).
+// SplitOrigin parses the origin of a party's log (CORE §7.5).
 func SplitOrigin(s string) (p Party, generation uint64, ok bool) {
 	if strings.Count(s, "/") != 2 {
 		return "", 0, false

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/lazy"
 )
 
-// Delivery carries one statement, the sender's entry without the statement, and the tender (SPEC
+// Delivery carries one statement, the sender's entry without the statement, and the tender (CORE
 // §9.4).
 type Delivery struct {
 	Statement []byte `cbor:"1,keyasint"` // the signed statement, at most MaxStatement bytes

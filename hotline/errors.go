@@ -7,7 +7,7 @@ import (
 )
 
 // Code is the reason of a refusal, on the wire and in entries. A published code keeps its meaning
-// forever (SPEC §10).
+// forever (CORE §10).
 type Code string
 
 // The refusal codes. In each comment, the text after the colon says what the refused side should
@@ -15,7 +15,7 @@ type Code string
 const (
 	// the input is not strict, canonical CBOR: fix the encoder
 	CodeMalformed Code = "malformed"
-	CodeTooLarge  Code = "too-large" // over a limit of SPEC §11: send less
+	CodeTooLarge  Code = "too-large" // over a limit of CORE §11: send less
 	// the statement's kind is unknown: update the program of one of the two parties
 	CodeUnknownKind Code = "unknown-kind"
 	// unknown protocol version: update one of the two sides

@@ -144,7 +144,7 @@ func wrongFor(r *Rules) map[string]func(*Header) {
 	return wrong
 }
 
-// TestHeaderRanges: each out-of-range or non-canonical value is refused with the right code (SPEC
+// TestHeaderRanges: each out-of-range or non-canonical value is refused with the right code (CORE
 // §3.2, §3.5).
 func TestHeaderRanges(t *testing.T) {
 	w := newWorld()

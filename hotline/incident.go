@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// This file holds what suite 3 adds to the description of an event (SPEC §4.3).
+// This file holds what suite 3 adds to the description of an event (CORE §4.3).
 
 var indicatorTypes = []string{"address", "network", "domain", "url", "email", "md5", "sha1", "sha256",
 	"file-name", "cve"}

@@ -8,7 +8,7 @@ import (
 )
 
 // Kind is the number of a statement's kind. The set is closed, and a number keeps its meaning
-// forever (SPEC §4).
+// forever (CORE §4).
 type Kind uint64
 
 // Class says who signs a statement: officers, the group, or root keys.
@@ -25,7 +25,7 @@ const (
 // Role is a function of an officer, which determines what the officer may sign and read.
 type Role string
 
-// The roles of officers (SPEC §5.3).
+// The roles of officers (CORE §5.3).
 const (
 	Operator   Role = "operator"
 	Releaser   Role = "releaser"
@@ -46,7 +46,7 @@ const (
 	ReaderClear       Role = "reader-clear"
 )
 
-// Roles lists all roles, in the order of SPEC §5.3.
+// Roles lists all roles, in the order of CORE §5.3.
 var Roles = append([]Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}, readOnlyRoles...)
 
 // readOnlyRoles lists the roles of programs that only read, ordered by the most restricted TLP
@@ -60,14 +60,14 @@ var drafterAndReleaser = [][]Role{{Operator, Releaser}, {Releaser}}
 func (r Role) Ceiling() TLP { return TLP(slices.Index(readOnlyRoles, r) + 1) }
 
 // Rules holds the stateless validation rules of one kind of statement; rules that depend on history
-// are in package ledger. The kind_*.go files define one value per kind, and the table in SPEC §4 is
+// are in package ledger. The kind_*.go files define one value per kind, and the table in CORE §4 is
 // generated from them.
 type Rules struct {
 	Kind  Kind
 	Name  string
 	Class Class
 	Suite uint64 // first suite that has this kind; 0 means Suite1
-	Act   Act    // permission that sender and addressees need (SPEC §5.1)
+	Act   Act    // permission that sender and addressees need (CORE §5.1)
 
 	// Authors lists the permitted roles of each author in turn, for a kind signed ByOfficers. An
 	// author needs one of the roles in its list.

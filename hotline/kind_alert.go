@@ -10,7 +10,8 @@ import (
 // This file defines the kinds of statement that lead from a detection to an alert.
 
 // KindDetection fixes T0, the time of detection: an operator adopts a sensor's hit or enters an
-// observation (SPEC §4.1). It is sealed to the party itself and stays in the party's own ledger.
+// observation (CORE §4.1 and SPEC §4.1). It is sealed to the party itself and stays in the party's
+// own ledger.
 var KindDetection = registerKind(Rules{
 	Kind: 1, Name: "detection", Class: ByOfficers, Act: ActAlert,
 	Authors: [][]Role{{Operator}},
@@ -74,7 +75,7 @@ func (d *Detection) SetTicket(ticket string) error {
 	return nil
 }
 
-// KindAssessment answers the decision questions with NOTIFIABLE or BELOW-THRESHOLD (SPEC §4.2). It
+// KindAssessment answers the decision questions with NOTIFIABLE or BELOW-THRESHOLD (CORE §4.2). It
 // stays in the party's own ledger. Its body is sealed to the parties in Notify all the same,
 // because an automatic alert carries the whole assessment to them.
 var KindAssessment = registerKind(Rules{
@@ -114,7 +115,7 @@ func (a *Assessment) Validate() error {
 	return cmp.Or(a.Traffic.Validate(), checkText("note", a.Note, MaxText), a.Facts.Validate())
 }
 
-// KindAlert is the obligatory first notice: coded facts and at most 200 words (SPEC §4.3). An
+// KindAlert is the obligatory first notice: coded facts and at most 200 words (CORE §4.3). An
 // ACTUAL alert needs two officers. One releaser is enough for a FLASH alert if the terms allow it;
 // an authority ratifies it later.
 var KindAlert = registerKind(Rules{
@@ -151,7 +152,7 @@ func (a *Alert) Validate() error {
 	return cmp.Or(checkLanguage(a.Language), a.Facts.Validate())
 }
 
-// KindRatification confirms an ACTUAL FLASH alert that one officer released alone (SPEC §4.4). An
+// KindRatification confirms an ACTUAL FLASH alert that one officer released alone (CORE §4.4). An
 // authority signs it. It goes to the alert's addressees.
 var KindRatification = registerKind(Rules{
 	Kind: 4, Name: "ratification", Class: ByOfficers, Act: ActAlert,
@@ -162,7 +163,7 @@ var KindRatification = registerKind(Rules{
 })
 
 // KindAutomaticAlert is sent when an officer has signed NOTIFIABLE and no alert was released in
-// time (SPEC §4.8). It carries only the officer's signed assessment. The group signs it, so it
+// time (CORE §4.8). It carries only the officer's signed assessment. The group signs it, so it
 // cannot be mistaken for an alert that an officer released.
 var KindAutomaticAlert = registerKind(Rules{
 	Kind: 8, Name: "automatic-alert", Class: ByGroup, Act: ActAlert,

@@ -2,7 +2,7 @@ package hotline
 
 import "unicode/utf8"
 
-// KindContacts tells other parties how to reach the party by voice when its line is dead (SPEC
+// KindContacts tells other parties how to reach the party by voice when its line is dead (CORE
 // §4.40). It is sealed, and no person acknowledges it.
 var KindContacts = registerKind(Rules{
 	Kind: 40, Name: "contacts", Class: ByOfficers, Suite: Suite2,

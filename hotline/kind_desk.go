@@ -9,7 +9,7 @@ import (
 // This file defines the kinds with which an officer acknowledges, explains a delay or hands over
 // work, and the bodies that hold only text.
 
-// KindText is free text in the officer's own language (SPEC §4.5).
+// KindText is free text in the officer's own language (CORE §4.5).
 var KindText = registerKind(Rules{
 	Kind: 5, Name: "text", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Operator, Releaser, Liaison, Authority, Technician}},
@@ -18,7 +18,7 @@ var KindText = registerKind(Rules{
 	Body: newBody[Note],
 })
 
-// KindAcknowledgement is a liaison officer's personal signature over the id of one statement (SPEC
+// KindAcknowledgement is a liaison officer's personal signature over the id of one statement (CORE
 // §4.6). It proves that this person has the statement, and never means agreement or admission.
 var KindAcknowledgement = registerKind(Rules{
 	Kind: 6, Name: "acknowledgement", Class: ByOfficers,
@@ -55,7 +55,7 @@ var KindLateReason = registerKind(Rules{
 	Body:  newBody[Words],
 })
 
-// LateReasons lists the reasons for a duty done late or not at all (SPEC §10.3).
+// LateReasons lists the reasons for a duty done late or not at all (CORE §10.3).
 var LateReasons = []Code{"facts-unclear", "staff", "technical", "legal", "overload", "oversight", "other"}
 
 // KindSuspension suspends or resumes a party's participation in a case or its dealings with one

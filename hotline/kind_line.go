@@ -6,7 +6,7 @@ import "slices"
 // about the line.
 
 // KindEscalation tells the sender that the receiver missed its own deadline to acknowledge, and
-// names the rung of the receiver's ladder that was reached (SPEC §4.9).
+// names the rung of the receiver's ladder that was reached (CORE §4.9).
 var KindEscalation = registerKind(Rules{
 	Kind: 9, Name: "escalation", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true,
@@ -55,7 +55,7 @@ func (n *NonDelivery) Validate() error {
 	return nil
 }
 
-// KindReject refuses a verified statement with a stable code (SPEC §4.13). A reject itself is never
+// KindReject refuses a verified statement with a stable code (CORE §4.13). A reject itself is never
 // rejected.
 var KindReject = registerKind(Rules{
 	Kind: 13, Name: "reject", Class: ByGroup,
@@ -78,7 +78,7 @@ func (r *Reject) Validate() error {
 }
 
 // KindUnreadable reports that the sealed body of an accepted statement does not open, or breaks a
-// rule of its kind (SPEC §4.14).
+// rule of its kind (CORE §4.14).
 var KindUnreadable = registerKind(Rules{
 	Kind: 14, Name: "unreadable", Class: ByGroup,
 	Delivered: true, Undeliver: true, Case: May, Re: Must, Cause: Must, Reason: Must,
@@ -86,7 +86,7 @@ var KindUnreadable = registerKind(Rules{
 })
 
 // KindService informs the other side's technicians about the line itself: maintenance, degradation
-// (SPEC §4.15).
+// (CORE §4.15).
 var KindService = registerKind(Rules{
 	Kind: 15, Name: "service", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Reason: May, Re: May,
@@ -101,7 +101,7 @@ type Service struct {
 // Validate checks the text.
 func (s *Service) Validate() error { return checkText("text", s.Text, 2000) }
 
-// KindLineTest tests a quiet line from signature to receipt (SPEC §4.11). The two parties test in
+// KindLineTest tests a quiet line from signature to receipt (CORE §4.11). The two parties test in
 // turns.
 var KindLineTest = registerKind(Rules{
 	Kind: 11, Name: "line-test", Class: ByGroup,
@@ -109,7 +109,7 @@ var KindLineTest = registerKind(Rules{
 	Body: newBody[LineTest],
 })
 
-// KindLineReply answers a line test, and so tests the return path (SPEC §4.12).
+// KindLineReply answers a line test, and so tests the return path (CORE §4.12).
 var KindLineReply = registerKind(Rules{
 	Kind: 12, Name: "line-reply", Class: ByGroup,
 	Delivered: true, Undeliver: true, Rejects: true, Re: Must, Cause: Must,
@@ -117,7 +117,7 @@ var KindLineReply = registerKind(Rules{
 })
 
 // KindWatchTest asks the officer on watch to acknowledge by name, because a line test proves
-// nothing about people (SPEC §4.35).
+// nothing about people (CORE §4.35).
 var KindWatchTest = registerKind(Rules{
 	Kind: 35, Name: "watch-test", Class: ByGroup,
 	Delivered: true, OpensAck: true, Undeliver: true, Rejects: true, Cause: Must,

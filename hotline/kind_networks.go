@@ -6,7 +6,7 @@ import (
 )
 
 // KindNetworks publishes the party's IP networks, so that others can trace an attack from them to
-// the right party (SPEC §4.41). It is sealed and needs no acknowledgement.
+// the right party (CORE §4.41). It is sealed and needs no acknowledgement.
 var KindNetworks = registerKind(Rules{
 	Kind: 41, Name: "networks", Class: ByOfficers, Suite: Suite2,
 	Authors:   [][]Role{{Operator, Liaison, Authority, Technician}},

@@ -27,7 +27,7 @@ var KindPosition = registerKind(Rules{
 	Body: newBody[Position],
 })
 
-// KindEvidence shows facts, indicators or the hash of a file to the parties of a case (SPEC §4.38).
+// KindEvidence shows facts, indicators or the hash of a file to the parties of a case (CORE §4.38).
 var KindEvidence = registerKind(Rules{
 	Kind: 38, Name: "evidence", Class: ByOfficers, Suite: Suite2, Act: ActInform,
 	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
@@ -195,7 +195,7 @@ type File struct {
 	Sealed *SealedFile `cbor:"5,keyasint,omitempty" json:"sealed,omitempty"`
 }
 
-// SealedFile identifies an encrypted attachment and holds the key that decrypts it (SPEC §9.9).
+// SealedFile identifies an encrypted attachment and holds the key that decrypts it (CORE §9.9).
 type SealedFile struct {
 	Hash ID     `cbor:"1,keyasint" json:"hash"` // SHA-256 of the sealed bytes
 	Size uint64 `cbor:"2,keyasint" json:"size"`

@@ -12,7 +12,7 @@ import (
 // two.
 func isExerciseOrTest(h *Header) bool { return h.Status != Actual }
 
-// KindSupplement is the second of the staged reports: course, impact and outlook of the event (SPEC
+// KindSupplement is the second of the staged reports: course, impact and outlook of the event (CORE
 // §4.18).
 var KindSupplement = registerKind(Rules{
 	Kind: 18, Name: "supplement", Class: ByOfficers, Act: ActAlert,
@@ -53,7 +53,7 @@ func (s *Supplement) Validate() error {
 }
 
 // KindProgress reports the state of a case: periodically while a FLASH case is open, or on request
-// (SPEC §4.19).
+// (CORE §4.19).
 var KindProgress = registerKind(Rules{
 	Kind: 19, Name: "progress", Class: ByOfficers, Act: ActAlert,
 	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
@@ -89,7 +89,7 @@ func (p *Progress) Validate() error {
 	return checkTexts(p.Language, field{"text", p.Text}, field{"measures", p.Measures})
 }
 
-// KindFinal ends the staged reports of a case (SPEC §4.20).
+// KindFinal ends the staged reports of a case (CORE §4.20).
 var KindFinal = registerKind(Rules{
 	Kind: 20, Name: "final", Class: ByOfficers, Act: ActAlert,
 	Authors: drafterAndReleaser, OneOfficer: isExerciseOrTest,
@@ -129,7 +129,7 @@ func (f *Final) Validate() error {
 	)
 }
 
-// KindRetract withdraws an earlier statement, which nevertheless stays in every log (SPEC §4.21).
+// KindRetract withdraws an earlier statement, which nevertheless stays in every log (CORE §4.21).
 // Only the original sender can retract, and must address all the original addressees. They
 // acknowledge the retraction.
 var KindRetract = registerKind(Rules{
@@ -141,7 +141,7 @@ var KindRetract = registerKind(Rules{
 	Body:  newBody[Words],
 })
 
-// RetractReasons lists the reasons of a retraction (SPEC §10.3).
+// RetractReasons lists the reasons of a retraction (CORE §10.3).
 var RetractReasons = []Code{"unfounded", "mistaken", "not-concerned", "twice", "other"}
 
 func checkReasonCode(h *Header, allowed []Code) error {

@@ -4,7 +4,7 @@ import "cmp"
 
 // The kinds that ask another party for something, and their answers.
 
-// KindInquiry asks another party to explain or to confirm (SPEC §4.24). It opens that party's duty
+// KindInquiry asks another party to explain or to confirm (CORE §4.24). It opens that party's duty
 // to reply.
 var KindInquiry = registerKind(Rules{
 	Kind: 24, Name: "inquiry", Class: ByOfficers, Act: ActAsk,
@@ -14,7 +14,7 @@ var KindInquiry = registerKind(Rules{
 	Body: newBody[Inquiry],
 })
 
-// KindReply answers an inquiry or a consult: INTERIM or FINAL (SPEC §4.25).
+// KindReply answers an inquiry or a consult: INTERIM or FINAL (CORE §4.25).
 var KindReply = registerKind(Rules{
 	Kind: 25, Name: "reply", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Operator, Releaser, Authority}, {Releaser, Authority}}, OneOfficer: isExerciseOrTest,
@@ -76,7 +76,7 @@ func (i *Inquiry) Validate() error {
 	)
 }
 
-// KindConsult calls for a meeting (SPEC §4.30). It opens the other side's duty to reply.
+// KindConsult calls for a meeting (CORE §4.30). It opens the other side's duty to reply.
 var KindConsult = registerKind(Rules{
 	Kind: 30, Name: "consult", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Authority}},
@@ -102,7 +102,7 @@ func (c *Consult) Validate() error {
 	return checkTexts(c.Language, field{"subject", c.Subject}, field{"means", c.Means})
 }
 
-// KindAssistanceRequest asks for help (SPEC §4.27). It opens the other side's duty to respond.
+// KindAssistanceRequest asks for help (CORE §4.27). It opens the other side's duty to respond.
 var KindAssistanceRequest = registerKind(Rules{
 	Kind: 27, Name: "assistance-request", Class: ByOfficers, Act: ActAsk,
 	Authors: [][]Role{{Operator, Authority}},
@@ -112,7 +112,7 @@ var KindAssistanceRequest = registerKind(Rules{
 })
 
 // KindAssistanceResponse answers an assistance request: APPROVED, DENIED or PENDING, with the
-// reason as text (SPEC §4.28).
+// reason as text (CORE §4.28).
 var KindAssistanceResponse = registerKind(Rules{
 	Kind: 28, Name: "assistance-response", Class: ByOfficers, Act: ActAsk,
 	Authors:   [][]Role{{Operator, Authority}},

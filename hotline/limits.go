@@ -55,7 +55,7 @@ const (
 	MaxName          = 200             // longest option of a question, and longest name of a file
 	MaxFile          = 1 << 30         // bytes of a file attached as evidence
 	MaxSealedFile    = MaxFile + 1<<20 // bytes of an evidence file after sealing
-	MaxPiece         = 48 << 10        // piece of a sealed file in one answer on a link (SPEC §9.9)
+	MaxPiece         = 48 << 10        // piece of a sealed file in one answer on a link (CORE §9.9)
 	MaxPost          = 200             // longest address for envelopes to a party without a log
 	MaxForkProof     = 4 << 20         // bytes of a fork proof (SPEC §7.11)
 	MaxForkDocuments = 256             // most convention versions and directories in a fork proof

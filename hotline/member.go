@@ -2,10 +2,10 @@ package hotline
 
 import "slices"
 
-// MemberType determines what a member of a convention may do. Each member has one type (SPEC §5.1).
+// MemberType determines what a member of a convention may do. Each member has one type (CORE §5.1).
 type MemberType uint8
 
-// The member types, in the order of the table in SPEC §5.1.
+// The member types, in the order of the table in CORE §5.1.
 const (
 	FullParty MemberType = iota
 	// An AccededParty joined by accession, and has no vote until an amendment confirms it.
@@ -29,7 +29,7 @@ func (t MemberType) String() string {
 // sender and every addressee need the act of its kind.
 type Act uint8
 
-// The acts, in the order of the table in SPEC §5.1. Each kind of statement belongs to one of the
+// The acts, in the order of the table in CORE §5.1. Each kind of statement belongs to one of the
 // first four.
 const (
 	ActSpeak  Act = iota // may exchange housekeeping statements about lines and cases
@@ -48,7 +48,7 @@ func (a Act) String() string {
 	return [...]string{"speak", "alert", "ask", "inform", "ACTUAL", "open cases", "vote", "witness"}[a]
 }
 
-// allowed lists the acts of each member type. It is the only implementation of the table in SPEC
+// allowed lists the acts of each member type. It is the only implementation of the table in CORE
 // §5.1.
 var allowed = [...][]Act{
 	FullParty:       {ActSpeak, ActAlert, ActAsk, ActInform, ActActual, ActOpenCase, ActVote, ActWitness},

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// roles repeats the table of SPEC §5.1, so that the tests don't ask the code what is right.
+// roles repeats the table of CORE §5.1, so that the tests don't ask the code what is right.
 var roles = []struct {
 	set  func(*Member)
 	acts []Act

@@ -115,7 +115,7 @@ func TestObserverBounds(t *testing.T) {
 }
 
 // TestObserversWitnessFirst: a log asks observers before parties, at most as many as the convention
-// allows, and never itself (SPEC §7.8).
+// allows, and never itself (CORE §7.8).
 func TestObserversWitnessFirst(t *testing.T) {
 	c := &Convention{Parties: []Member{{Party: "XA"}, {Party: "XB", Observer: true}, {Party: "XC"},
 		{Party: "XD", Observer: true}, {Party: "XE"}}}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// This file defines the actions that an inquiry can request, and their outcomes (SPEC §6.17). The
+// This file defines the actions that an inquiry can request, and their outcomes (CORE §6.17). The
 // codes are in the header, so that an auditor can count them without reading bodies. They are
 // claims by the parties, not verified facts.
 

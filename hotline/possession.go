@@ -14,7 +14,7 @@ func possessionMessage(p Party, k keys.Public) []byte {
 }
 
 // ProvePossession returns a signed proof that p holds the key. Every directory of p must list the
-// proof with the key (SPEC §5.3 rule 10). The proof is not tied to a directory or convention, so it
+// proof with the key (CORE §5.3 rule 10). The proof is not tied to a directory or convention, so it
 // is made once, when the key is generated.
 func ProvePossession(p Party, key keys.Signer) ([]byte, error) {
 	proof, err := key.Sign(possessionMessage(p, key.Public()))

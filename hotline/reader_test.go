@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// readerVectors returns directories that list a reader, under suites 2 and 3 (SPEC §5.3 rule 2).
+// readerVectors returns directories that list a reader, under suites 2 and 3 (CORE §5.3 rule 2).
 func readerVectors() map[string]*vectorFile {
 	a, d := hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XD", "1")
 	var c *SignedConvention

@@ -10,7 +10,7 @@ import (
 )
 
 // Claims are the protected content of a tender or receipt: a COSE Receipt (RFC 9942) for the entry
-// at Index in the tree of size Index+1 (SPEC §8). The log key in force at that entry signs them.
+// at Index in the tree of size Index+1 (CORE §8). The log key in force at that entry signs them.
 // RFC 9942 signs only the root, and one proof can verify under several tree sizes, so the claims
 // also state the index and the time.
 type Claims struct {
@@ -42,7 +42,7 @@ type Receipt struct {
 }
 
 // receiptAAD returns the external additional data of a receipt's signature: [domain, protocol,
-// convention] (SPEC §3.3).
+// convention] (CORE §3.3).
 func receiptAAD(convention ID) []byte {
 	return MustMarshal([]any{DomainReceipt, uint64(Protocol), convention})
 }
@@ -118,7 +118,7 @@ func (r *Receipt) VerifyRoot(root tlog.Hash, convention ID, log keys.Public) err
 	return nil
 }
 
-// VerifyTender checks that the sender's log holds the statement in this entry (SPEC §8.2). log is
+// VerifyTender checks that the sender's log holds the statement in this entry (CORE §8.2). log is
 // the sender's log key in the directory in force at that entry.
 func VerifyTender(t *Receipt, st *Statement, s *SenderEntry, convention ID, log keys.Public) error {
 	leaf, err := TenderedLeaf(t, st, s)
@@ -158,7 +158,7 @@ func TenderedLeaf(t *Receipt, st *Statement, s *SenderEntry) (leaf tlog.Hash, er
 }
 
 // coversStatement reports whether the scope includes the statement's case, sender and addressees.
-// With a smaller scope a sender could leave the entry out of a part of its log (SPEC §7.3).
+// With a smaller scope a sender could leave the entry out of a part of its log (CORE §7.3).
 func (s *Scope) coversStatement(st *Statement) bool {
 	h, in := &st.Header, st.InCase()
 	if in == nil && s.Class != ScopePair || in != nil && (s.Case == nil || *s.Case != *in) {
@@ -190,7 +190,7 @@ func ReceivedScope(self Party, st *Statement) Scope {
 }
 
 // VerifyReceipt checks the receipt of party from for a local statement: the party's log holds
-// exactly these bytes under this sequence number (SPEC §8.3). index and generation belong to the
+// exactly these bytes under this sequence number (CORE §8.3). index and generation belong to the
 // local entry; senderEntry and tender were sent with the statement.
 func VerifyReceipt(r *Receipt, from Party, st *Statement, index, generation uint64, senderEntry, tender []byte,
 	convention ID, log keys.Public) error {

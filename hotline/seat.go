@@ -3,7 +3,7 @@ package hotline
 import "fmt"
 
 // Seats is a set of seats: the points of contact of a party for diplomatic and for technical
-// matters (SPEC §6.15). 0 means the party as a whole.
+// matters (CORE §6.15). 0 means the party as a whole.
 type Seats uint8
 
 const (
@@ -69,7 +69,7 @@ func (o *Officer) Among(seats Seats) Seats {
 func (o *Officer) Serves(seats Seats) bool { return o.Among(seats) == seats }
 
 // VacantSeats returns the seats without a liaison in force at t. Every officer of the party acts
-// for a vacant seat (SPEC §6.15). An observer acknowledges nothing and has no vacant seat.
+// for a vacant seat (CORE §6.15). An observer acknowledges nothing and has no vacant seat.
 func (d *Directory) VacantSeats(t Time) Seats {
 	if d.officerWithNonObserverRole() == nil {
 		return 0

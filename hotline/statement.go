@@ -14,7 +14,7 @@ import (
 // version never verifies in another.
 const Protocol = 1
 
-// Domains of signatures and ids (SPEC §3.3). A signature of one domain never verifies in another.
+// Domains of signatures and ids (CORE §3.3). A signature of one domain never verifies in another.
 const (
 	DomainStatement = "hotline/statement"
 	DomainReceipt   = "hotline/receipt"
@@ -53,7 +53,7 @@ func TimeOf(t time.Time) Time { return Time(t.UnixMilli()) }
 func (t Time) Std() time.Time { return time.UnixMilli(int64(t)).UTC() }
 
 // ID names a statement: the SHA-256 of the CBOR array [domain, protected, payload], without the
-// signatures (SPEC §3.4).
+// signatures (CORE §3.4).
 type ID [32]byte
 
 func (id ID) String() string { return hex.EncodeToString(id[:]) }
@@ -80,7 +80,7 @@ func (c CaseID) Key() string { return string(c.Party) + "/" + c.ID.String() }
 // external AAD, so a statement never verifies under another status.
 type Status uint8
 
-// The statuses of a statement: a real event, an exercise or a test (SPEC §3.2).
+// The statuses of a statement: a real event, an exercise or a test (CORE §3.2).
 const (
 	Actual   Status = 1
 	Exercise Status = 2
@@ -178,7 +178,7 @@ func (v Verdict) String() string { return enumName(v, "verdict(%d)", "NOTIFIABLE
 // case or line.
 type Disposition uint8
 
-// The values of Disposition (SPEC §3.2).
+// The values of Disposition (CORE §3.2).
 const (
 	Interim    Disposition = 1 // a reply that will be followed by another
 	Conclusive Disposition = 2 // the last reply
@@ -208,7 +208,7 @@ type PeerHead struct {
 }
 
 // Header is the signed, unencrypted part of a statement. Ledgers base their decisions on the
-// header, never on a sealed body (SPEC §3.2).
+// header, never on a sealed body (CORE §3.2).
 type Header struct {
 	Kind       Kind       `cbor:"1,keyasint" json:"kind"`
 	Status     Status     `cbor:"2,keyasint" json:"status"`
@@ -252,7 +252,7 @@ type Header struct {
 	Always uint64 `cbor:"25,keyasint,omitempty" json:"always"`
 	// Seats names the addressees' points of contact, diplomatic or technical, that the statement is
 	// for. In an acknowledgement, a ladder or a handover it names the sender's own, for which the
-	// last signer acts (SPEC §6.15).
+	// last signer acts (CORE §6.15).
 	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
 
 	// Requests lists the actions that an inquiry asks for, and Outcomes lists a reply's results for
@@ -288,7 +288,7 @@ type Statement struct {
 }
 
 // AAD returns the external additional data of a statement's signatures: [domain, protocol,
-// convention, status] (SPEC §3.3).
+// convention, status] (CORE §3.3).
 func AAD(convention ID, status Status) []byte {
 	return MustMarshal([]any{DomainStatement, uint64(Protocol), convention, status})
 }
@@ -361,7 +361,7 @@ func Countersign(raw []byte, s keys.Signer) ([]byte, error) {
 }
 
 // Parse decodes a statement or a draft strictly, and verifies no signature. Every error has a code
-// (SPEC §3.5).
+// (CORE §3.5).
 func Parse(raw []byte) (*Statement, error) {
 	if len(raw) > MaxStatement {
 		return nil, Refuse(CodeTooLarge, "statement of %d bytes, at most %d", len(raw), MaxStatement)
@@ -482,7 +482,7 @@ func (h *Header) check() error {
 }
 
 // isValidLogOrigin accepts hotline/<party>/<generation>, the origin of a party's log, with a
-// decimal generation from 1 and without leading zeros (SPEC §7.5).
+// decimal generation from 1 and without leading zeros (CORE §7.5).
 func isValidLogOrigin(s string) bool {
 	_, _, ok := SplitOrigin(s)
 	return ok

@@ -31,7 +31,7 @@ func signaturesOf(raw []byte) []any {
 	return v.([]any)[3].([]any)
 }
 
-// TestExerciseNeverVerifiesAsActual: a signed statement with a changed status does not verify (SPEC
+// TestExerciseNeverVerifiesAsActual: a signed statement with a changed status does not verify (CORE
 // §3.3).
 func TestExerciseNeverVerifiesAsActual(t *testing.T) {
 	w := newWorld()
@@ -56,7 +56,7 @@ func TestExerciseNeverVerifiesAsActual(t *testing.T) {
 }
 
 // TestExerciseBodyNeverOpensAsActual: a sealed body opens only under its own status, convention and
-// sender (SPEC §3.6).
+// sender (CORE §3.6).
 func TestExerciseBodyNeverOpensAsActual(t *testing.T) {
 	w := newWorld()
 	st := w.a.Alert(at, w.assessment(), []Party{"XB"}, hotlinetest.Status(Exercise))
@@ -121,7 +121,7 @@ func TestSignatureSetIsExact(t *testing.T) {
 		CodeBadSignature)
 }
 
-// TestAuthorsRule: kind, status and precedence alone decide on the required signatures (SPEC §4).
+// TestAuthorsRule: kind, status and precedence alone decide on the required signatures (CORE §4).
 func TestAuthorsRule(t *testing.T) {
 	w := newWorld()
 	id := func(posts ...string) (list []keys.ID) {
@@ -185,7 +185,7 @@ func TestNoBitFlipsUnseen(t *testing.T) {
 	}
 }
 
-// TestIDIsOfContentAlone: the id covers everything except the signatures (SPEC §3.4).
+// TestIDIsOfContentAlone: the id covers everything except the signatures (CORE §3.4).
 func TestIDIsOfContentAlone(t *testing.T) {
 	w := newWorld()
 	st := w.a.Alert(at, w.assessment(), []Party{"XB"})
@@ -241,7 +241,7 @@ func TestDraftGrowsInOrder(t *testing.T) {
 }
 
 // TestCopiedSealingKeyIsHarmless: a party may list the sealing key of another, because nothing
-// proves or forbids it (SPEC §5.3). A body can still go to both, and the owner can read it (SPEC
+// proves or forbids it (CORE §5.3). A body can still go to both, and the owner can read it (CORE
 // §3.6).
 func TestCopiedSealingKeyIsHarmless(t *testing.T) {
 	for name, squat := range map[string]func(w *world){
@@ -286,7 +286,7 @@ func TestDisclosureShowsOneBody(t *testing.T) {
 	wantCode(t, "a sealed body read as open", err, CodeUnreadable)
 }
 
-// TestAutomaticAlertSaysWhatTheOfficerSigned: the group cannot change the embedded assessment (SPEC
+// TestAutomaticAlertSaysWhatTheOfficerSigned: the group cannot change the embedded assessment (CORE
 // §4.8).
 func TestAutomaticAlertSaysWhatTheOfficerSigned(t *testing.T) {
 	w := newWorld()
@@ -384,7 +384,7 @@ func TestSignRefusesWhatParseRefuses(t *testing.T) {
 }
 
 // TestSignatureBindsConventionAndStatusOutsideTheHeader: a signature of the same header under
-// another status, convention or protocol does not verify (SPEC §3.3).
+// another status, convention or protocol does not verify (CORE §3.3).
 func TestSignatureBindsConventionAndStatusOutsideTheHeader(t *testing.T) {
 	w := newWorld()
 	st := w.a.LineTest(at, "XB", 1, 2)

@@ -72,7 +72,7 @@ func (c *Convention) CheckSuite(h *Header) error {
 
 // CheckBody refuses a valid body with a field that this version of the convention lacks, or one
 // that does not agree with its header. No ledger reads a sealed body, so the author must call
-// CheckBody before sealing, and the reader after opening (SPEC §3.6 rule 7).
+// CheckBody before sealing, and the reader after opening (CORE §3.6 rule 7).
 func (c *Convention) CheckBody(h *Header, b Body) error {
 	if err := checkFeaturesInSuite(c, CodeMalformed, bodyAdditions, &b); err != nil || !h.Kind.Rules().Sealed {
 		return err

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Traffic is a sample of what was seen on the network: the observations of SPEC §6.16. TrafficOf
+// Traffic is a sample of what was seen on the network: the observations of CORE §6.16. TrafficOf
 // reads it from a body of any suite, and Convention.SetTraffic writes it.
 type Traffic struct {
 	Rows []TrafficRow `cbor:"1,keyasint" json:"rows"`

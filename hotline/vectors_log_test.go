@@ -26,7 +26,7 @@ type proof struct {
 	Path  []string `json:"path"`
 }
 
-// The failure classes of SPEC §7.5 that are not refusal codes.
+// The failure classes of CORE §13 that are not refusal codes.
 const (
 	classCheckpoint  Code = "checkpoint"
 	classCosignature Code = "cosignature"

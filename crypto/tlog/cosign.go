@@ -40,7 +40,7 @@ type Cosignature struct {
 	Seconds uint64 // time of the signature by the witness's clock, since 1970
 }
 
-// WitnessName returns the key name of a party's cosignatures (SPEC §7.5).
+// WitnessName returns the key name of a party's cosignatures (CORE §7.5).
 func WitnessName(party string) string { return "hotline/" + party + "/witness" }
 
 // Cosign returns a signature line with its newline (C2SP tlog-cosignature). The witness says with

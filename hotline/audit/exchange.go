@@ -16,7 +16,7 @@ import (
 
 // Both logs hold each statement between two parties: the sender's log with the receipt, the
 // receiver's log with the tender. Receipt and tender are signed by the other side and name an index
-// in its log (SPEC §8). So each log proves entries that the other log must hold (SPEC §10.6).
+// in its log (CORE §8). So each log proves entries that the other log must hold (SPEC §10.6).
 
 // Exchange counts the statements from one party to another, according to both logs. A field named
 // Found counts the entries that the other log holds at the signed index.

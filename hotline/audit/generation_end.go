@@ -11,7 +11,7 @@ import (
 const maxClosings = 1 << 12
 
 // generationEnd is the head at which a party's root key closed a generation of its log, by a
-// directory of the next generation (SPEC §7.5).
+// directory of the next generation (CORE §7.5).
 type generationEnd struct {
 	size      uint64
 	root      tlog.Hash

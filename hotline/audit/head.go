@@ -8,7 +8,7 @@ import (
 )
 
 // A statement may name a head of another party's log. That claim is signed by the sender, not by
-// the log's key (SPEC §3.2). So named heads are checked last, once all signatures by the log's key
+// the log's key (CORE §3.2). So named heads are checked last, once all signatures by the log's key
 // are known.
 
 // collectHeadCitedByStatement records the head that a statement names.

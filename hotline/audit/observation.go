@@ -21,7 +21,7 @@ const (
 // once published, never changes its meaning (SPEC §10.2).
 type Code string
 
-// These are the codes of observations. Codes lists the class and SPEC section of each.
+// These are the codes of observations. Codes lists the class and the section of each.
 const (
 	EntryMalformed    Code = "entry-malformed"
 	SignatureInvalid  Code = "signature-invalid"

@@ -41,7 +41,7 @@ func (c *crossCheck) recordTender(holderExport int, p *proof) error {
 }
 
 // reportStatementsLoggedTwice reports a party that tendered one statement from two indexes of its
-// log (SPEC §6.6).
+// log (CORE §6.6).
 func (c *crossCheck) reportStatementsLoggedTwice() error {
 	found := map[logID]*repetition{}
 	for same, err := range c.tenders.EqualRuns() {

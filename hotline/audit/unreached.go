@@ -54,7 +54,7 @@ func (f *contradiction) addConflictingProofs(first, second *proofInExport, doubt
 }
 
 // checkProofsBeyondExports compares the signed indexes that no export reaches with each other and
-// with earlier shown entries. Each size has one tree (SPEC §7.5), and time never goes back
+// with earlier shown entries. Each size has one tree (CORE §7.5), and time never goes back
 // (SPEC §6.1).
 func (c *crossCheck) checkProofsBeyondExports() error {
 	var log beyondExportsScan
@@ -158,7 +158,7 @@ func (c *crossCheck) describeProofLocation(p *proofInExport) string {
 }
 
 // checkKeyInForce reports a peer that logged and tendered a statement under an officer's key that
-// was not in force (SPEC §3.5). Both ledgers judge the key by the peer's directory and the time of
+// was not in force (CORE §3.5). Both ledgers judge the key by the peer's directory and the time of
 // the peer's entry, so an honest peer would have refused the statement.
 func (j *logAudit) checkKeyInForce(it *decodedLeaf, c *hotline.Received) {
 	if j.replayStopped || c.Code != hotline.CodeRevoked && c.Code != hotline.CodeExpired {

@@ -556,7 +556,7 @@ func addTorsionPoint(t *testing.T, seed [32]byte, msg []byte) []byte {
 }
 
 // Promise: each signature is valid for both verifiers or for neither, since both use the same
-// equation of RFC 8032 (SPEC §3.1).
+// equation of RFC 8032 (CORE §3.1).
 func TestBothVerifiersKnowOneEquation(t *testing.T) {
 	t.Parallel()
 	node := verifier(t)

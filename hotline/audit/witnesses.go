@@ -11,7 +11,7 @@ import (
 )
 
 // verifyCosignedCheckpoint verifies the cosigned checkpoint of the export, and sets the witnesses
-// of the log (SPEC §7.8). Any log key of the party counts: the key may have changed since.
+// of the log (CORE §7.8). Any log key of the party counts: the key may have changed since.
 func (j *logAudit) verifyCosignedCheckpoint() error {
 	x := j.export
 	if x.Cosigned == nil {

@@ -135,7 +135,7 @@ func IsReport(k hotline.Kind) bool {
 	return IsAlert(k) || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
 }
 
-// Retractable reports whether statements of a kind can be retracted (SPEC §4.21).
+// Retractable reports whether statements of a kind can be retracted (CORE §4.21).
 func Retractable(k hotline.Kind) bool {
 	return k.Rules() != nil && k.Rules().OpensAck && k != hotline.KindRetract
 }

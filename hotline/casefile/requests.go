@@ -7,7 +7,7 @@ import (
 )
 
 // Request is an inquiry, a call for consultations or a request for assistance, with what one of its
-// addressees has answered (SPEC §6.17). All of it is the parties' own claims.
+// addressees has answered (CORE §6.17 and SPEC §6.17). All of it is the parties' own claims.
 type Request struct {
 	*Statement
 	Asked hotline.Party

@@ -1,5 +1,5 @@
 // Package chain reads a folder of signed documents, and verifies each against those before it
-// (SPEC §5). Start with [Open], which returns a [Set]. [LastReplacement] says who named a party's
+// (CORE §5). Start with [Open], which returns a [Set]. [LastReplacement] says who named a party's
 // root key.
 //
 // The package stands apart from package ceremony so that the auditor need not link the ceremony of
@@ -340,7 +340,7 @@ func (b *Bounds) RegisterRoots(c *hotline.Convention) error {
 	return b.registerKeyUses(uses)
 }
 
-// registerKeyUses enforces SPEC §5.3 rule 3 across all documents: a key has one owner and one
+// registerKeyUses enforces CORE §5.3 rule 3 across all documents: a key has one owner and one
 // use, for ever.
 func (b *Bounds) registerKeyUses(uses map[keys.ID]hotline.KeyUse) error {
 	var clashes []string

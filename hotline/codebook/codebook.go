@@ -220,7 +220,7 @@ func (b *Book) placeholderValue(name string, args []string) string {
 	return "{" + name + "}"
 }
 
-// The bidirectional isolates of Unicode UAX #9. Protocol text may not contain them (SPEC §1), so
+// The bidirectional isolates of Unicode UAX #9. Protocol text may not contain them (CORE §1), so
 // text between them cannot reorder its surroundings.
 const (
 	isolate    = "\u2068" // FSI: the following text has a direction of its own

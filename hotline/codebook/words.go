@@ -30,7 +30,7 @@ const (
 	Reasons       Group = "reason"     // reasons for a retraction or for lateness
 	Marks         Group = "mark"
 	Roles         Group = "role" // roles of officers
-	Seats         Group = "seat" // a party's diplomatic and technical seats (SPEC §6.15)
+	Seats         Group = "seat" // a party's diplomatic and technical seats (CORE §6.15)
 )
 
 // Word renders a code of a group. A code without a text, such as one of a later version, is

@@ -82,7 +82,7 @@ func (r *commandRun) reopenDutyAfterAmendment(d *Duty) {
 
 // hasSameAddressees reports whether to lists the addressees of our earlier statement, with or
 // without those that no longer take part. A party that has left must not block a follow-up to the
-// others (SPEC §4.4, §4.21).
+// others (CORE §4.4, §4.21).
 func (s *State) hasSameAddressees(to []hotline.Party, earlierStatement *Known, now hotline.Time) bool {
 	return slices.Equal(to, earlierStatement.To) ||
 		slices.Equal(to, s.filterParticipatingParties(earlierStatement.To, now))

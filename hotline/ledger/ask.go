@@ -218,7 +218,8 @@ func (s *State) countFreeOutboxSlots(key outboxLimitKey) int {
 
 // signingRequestAddressees returns the addressees at t of a statement that the group must sign. An
 // automatic alert is meant for every party not yet alerted, but goes only to those that take part
-// at t: a party that has left does not block it, and one that came back gets it (SPEC §4.8, §6.8).
+// at t: a party that has left does not block it, and one that came back gets it (CORE §4.8,
+// SPEC §6.8).
 func (s *State) signingRequestAddressees(a *Ask, t hotline.Time) []hotline.Party {
 	if a.Kind == hotline.KindAutomaticAlert {
 		return s.filterParticipatingParties(a.To, t)

@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// This file handles assessments and the duties to alert that follow from them (SPEC §4.2, §6.3 duty
-// 2). An assessment names at most MaxAddressees parties. Under suite 2 a case may have several
+// This file handles assessments and the duties to alert that follow from them (CORE §4.2, SPEC §6.3
+// duty 2). An assessment names at most MaxAddressees parties. Under suite 2 a case may have several
 // NOTIFIABLE assessments at once, each naming further parties and opening its own duty to alert.
 
 // Naming is a NOTIFIABLE assessment and the parties that it names. A case keeps one for each

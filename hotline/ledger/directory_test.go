@@ -9,7 +9,7 @@ import (
 )
 
 // Promise: a party may close its log at exactly the head that we have cosigned or hold proof of
-// (SPEC §7.5 rule 2).
+// (CORE §7.5 rule 2).
 func TestLogMayCloseAtAKnownHead(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	w.send(b, "text to=XA")

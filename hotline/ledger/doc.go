@@ -34,10 +34,10 @@
 // # Seats
 //
 // A party may divide its officers between a diplomatic and a technical seat, and a statement may
-// address either or both (seat.go, SPEC §6.15). Each addressed seat gets an ordinary duty to
-// acknowledge, so timers, pages and the auditor need no special rules for seats. A duty normally
-// keeps the ladder with which it opened. But if its case is handed to the other seat, or its seat
-// becomes vacant, the remaining rungs are replaced.
+// address either or both (seat.go, CORE §6.15 and SPEC §6.15). Each addressed seat gets an ordinary
+// duty to acknowledge, so timers, pages and the auditor need no special rules for seats. A duty
+// normally keeps the ladder with which it opened. But if its case is handed to the other seat, or
+// its seat becomes vacant, the remaining rungs are replaced.
 //
 // # Observers
 //

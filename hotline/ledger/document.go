@@ -10,7 +10,7 @@ import (
 )
 
 // applyDocument handles a convention version or a directory. Documents are signed by root keys and
-// have no sequence number or tender. Unlike statements, they are verified here in Apply (SPEC §5).
+// have no sequence number or tender. Unlike statements, they are verified here in Apply (CORE §5).
 func (r *commandRun) applyDocument() error {
 	kind, err := hotline.KindIn(r.c.Document)
 	if err != nil {
@@ -120,7 +120,7 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 	}
 	if p := s.pairs[d.Party]; p != nil && p.Paced-t > (hotline.DirectoryBurst-1)*directoryPace {
 		return hotline.Refuse(hotline.CodeBusy,
-			"too many directories of %s at once: the ledger takes one more every %v (§5.3)", d.Party,
+			"too many directories of %s at once: the ledger takes one more every %v (SPEC §5.3)", d.Party,
 			hotline.DirectoryPace)
 	}
 	if err := s.checkDeclaredFinalHead(newest, d); err != nil {
@@ -131,7 +131,7 @@ func (s *State) TakesDirectory(d *hotline.SignedDirectory, t hotline.Time) error
 
 // checkDeclaredFinalHead checks the final head that a directory declares for a closed log
 // generation against the previous directory and the heads that we hold proof of. This keeps a root
-// key from cutting off entries for which others hold signatures (SPEC §7.5).
+// key from cutting off entries for which others hold signatures (CORE §7.5).
 func (s *State) checkDeclaredFinalHead(previous, d *hotline.SignedDirectory) error {
 	if previous == nil || d.Number < previous.Number || d.Closed == nil {
 		return nil

@@ -40,8 +40,8 @@ func previousVersionExpiry(c *hotline.SignedConvention) hotline.Time {
 }
 
 // StillGives returns an error if the sender has left or become an observer, so that its statement
-// must no longer be accepted at t (SPEC §5.1 rules 9 and 11). senderLoggedAt is the time of the
-// sender's entry. Apply does not call StillGives, because such a refusal makes no entry and
+// must no longer be accepted at t (SPEC §5.1 rule 9, CORE §5.1 rule 11). senderLoggedAt is the time
+// of the sender's entry. Apply does not call StillGives, because such a refusal makes no entry and
 // existing logs must replay unchanged.
 func (s *State) StillGives(h *hotline.Header, senderLoggedAt, t hotline.Time) error {
 	c := s.Left(h.From, t)

@@ -7,7 +7,7 @@ import (
 )
 
 // This file handles the periodic duties of a line: line tests, watch tests, and the alarm after
-// failed tests (SPEC §4.11, §6.12).
+// failed tests (CORE §4.11, SPEC §6.12).
 
 // scheduleLineTest opens the duty for our next line test. Time slots are counted from the epoch.
 // The party with the lower code takes the even slots and the other the odd ones, like the hours on

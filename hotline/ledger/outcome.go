@@ -7,7 +7,7 @@ import (
 )
 
 // checkReplyOutcomes compares the outcomes in a reply with the actions that its inquiry requested.
-// A final reply needs an outcome for each; an interim reply may leave some open (SPEC §6.17).
+// A final reply needs an outcome for each; an interim reply may leave some open (CORE §6.17).
 func checkReplyOutcomes(reply *hotline.Header, inquiry *Known) error {
 	answered := reply.Answered()
 	for _, r := range answered {

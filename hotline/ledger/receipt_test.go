@@ -8,7 +8,7 @@ import (
 )
 
 // Promise: the node learns whether a receipt is of a log that the peer has lost since. Only then
-// must it tender the statement again (SPEC §6.6 rule 10).
+// must it tender the statement again (CORE §6.6 rule 10).
 func TestReceiptTellsOfALostLog(t *testing.T) {
 	w, a, b := pairWorld(t, nil)
 	lost := func(st *hotline.Statement) bool {

@@ -7,7 +7,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// applyPeerStatement handles a peer's statement (SPEC §6.6, §8.2). There are three outcomes:
+// applyPeerStatement handles a peer's statement (CORE §6.6, §8.2). There are three outcomes:
 //   - refused: nothing is logged, because the statement is not for this party, cannot be verified
 //     or needs a missing document, or because the ledger is busy;
 //   - rejected: the statement is authentic and its sequence number is valid, but it breaks a rule;
@@ -172,7 +172,7 @@ func (w *Window) markUsed(generation, sequence uint64) {
 
 // checkPeerStatement decides whether to accept a verified statement. Convention version and keys
 // are judged as of the sender's entry, by its time and the documents in force there, so a later
-// change cannot invalidate a statement in flight (SPEC §3.5).
+// change cannot invalidate a statement in flight (CORE §3.5).
 func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.SenderEntry) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
 	d := s.DirectoryNumber(h.From, sender.Sent.Directory)
@@ -238,7 +238,7 @@ func (r *commandRun) checkPeerStatement(st *hotline.Statement, sender *hotline.S
 }
 
 // isDuplicatePeerStatement reports whether a peer's statement was accepted before. This catches a
-// duplicate sent under a new sequence number (SPEC §6.6).
+// duplicate sent under a new sequence number (CORE §6.6).
 func (r *commandRun) isDuplicatePeerStatement(st *hotline.Statement) bool {
 	s, from := r.s, st.Header.From
 	if in := st.InCase(); in != nil {
@@ -584,7 +584,7 @@ func (r *commandRun) requestRejectStatement(st *hotline.Statement, sequence, cau
 		Sequence: sequence})
 }
 
-// applyPeerReceipt handles a peer's receipt of a local statement (SPEC §8.3). It ends the delivery
+// applyPeerReceipt handles a peer's receipt of a local statement (CORE §8.3). It ends the delivery
 // and starts waiting for an acknowledgement.
 func (r *commandRun) applyPeerReceipt() error {
 	s := r.s

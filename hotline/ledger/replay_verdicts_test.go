@@ -244,7 +244,8 @@ func TestCaseShowsNothingElse(t *testing.T) {
 }
 
 // Promise: a reject from outside the case ends the delivery in the case's replay too (SPEC §7.3
-// rule 5). Whatever time its entry names, no clock entry after it takes time back (§6.1 rule 2).
+// rule 5). Whatever time its entry names, no clock entry after it takes time back
+// (SPEC §6.1 rule 2).
 func TestCaseAfterRejectFromOutside(t *testing.T) {
 	w, a := acted(t, threeParties+"; XA detect as=d1; XA information in=d1 to=XB prec=routine as=i1"+
 		"; XB reject i1 in=none cause=9 as=j1; XA receive j1")

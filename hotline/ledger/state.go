@@ -177,7 +177,7 @@ func (o *Sent) Urgency() hotline.Urgency {
 }
 
 // Window holds the sequence numbers that one peer has used: all up to Watermark, plus those in
-// Above. A used sequence number is not accepted again (SPEC §6.6).
+// Above. A used sequence number is not accepted again (CORE §6.6).
 type Window struct {
 	Generation uint64
 	Watermark  uint64

@@ -151,7 +151,7 @@ func (r *commandRun) storeDraft() error {
 	case st.Complete():
 		return hotline.Refuse(hotline.CodeHeader, "every author has signed: submit the statement")
 	}
-	// Check the authors now (SPEC §3.1 rule 5). Submission checks them again, because roles and
+	// Check the authors now (CORE §3.1 rule 5). Submission checks them again, because roles and
 	// keys may change while the draft waits.
 	if d := s.Directory(s.self); d != nil {
 		if err := d.CheckAuthors(st, r.t); err != nil {

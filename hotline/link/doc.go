@@ -1,6 +1,6 @@
-// Package link is the transport between nodes of different parties (SPEC §9). It carries statements
-// with their tenders, the receipts for them, and documents that one side lacks. Start with [Line]
-// and its [Host].
+// Package link is the transport between nodes of different parties (CORE §9 and SPEC §9). It
+// carries statements with their tenders, the receipts for them, and documents that one side lacks.
+// Start with [Line] and its [Host].
 //
 // Payloads are opaque and limited in size. The package verifies no statement: the node
 // authenticates peers against the committed directories, and the ledger judges statements.

@@ -9,7 +9,7 @@ import (
 	"example.org/hotline/hotline/spelling"
 )
 
-// Question is the request sent on a stream. It asks for exactly one thing (SPEC §9.4).
+// Question is the request sent on a stream. It asks for exactly one thing (CORE §9.4).
 type Question struct {
 	// the protocol version, which EncodeQuestion sets to hotline.Protocol
 	Version uint64            `cbor:"1,keyasint"`

@@ -6,7 +6,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Limits on messages, in addition to those in hotline/limits.go (SPEC §9.2, §9.4).
+// Limits on messages, in addition to those in hotline/limits.go (CORE §9.2, §9.4).
 const (
 	MaxSender     = hotline.MaxReceipt // maximum bytes of a sender's log entry
 	MaxCheckpoint = 8 << 10            // bytes of a checkpoint with its proof, and of cosignatures
@@ -19,7 +19,7 @@ const (
 	prefixSize  = 4 // bytes of a frame's big-endian length prefix
 )
 
-// sizeClasses are the lengths of frames (SPEC §9.2). They are powers of two, so that an observer of
+// sizeClasses are the lengths of frames (CORE §9.2). They are powers of two, so that an observer of
 // sizes learns only the order of magnitude. The last one is hotline.MaxFrame.
 var sizeClasses = [...]int{512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, hotline.MaxFrame}
 
@@ -61,7 +61,7 @@ const (
 // replacement for each connection.
 const maxWays = 5
 
-// Times and limits of connections (SPEC §9.3).
+// Times and limits of connections (CORE §9.3 and SPEC §9.3).
 const (
 	// HelloInterval is the time between hellos. An unanswered hello marks the node as silent.
 	HelloInterval = 30 * time.Second

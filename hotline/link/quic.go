@@ -17,10 +17,10 @@ import (
 // ALPN is the name of the protocol between parties.
 const ALPN = "hotline-link/1"
 
-// ALPN2 names the same protocol with envelopes (SPEC §9.8) and files (SPEC §9.9).
+// ALPN2 names the same protocol with envelopes (SPEC §9.8) and files (CORE §9.9).
 const ALPN2 = "hotline-link/2"
 
-// Codes that close a connection (QUIC application errors, SPEC §9.3).
+// Codes that close a connection (QUIC application errors, CORE §9.3).
 const (
 	CloseEnd quic.ApplicationErrorCode = 0 // the process is shutting down: dial again later
 	// CloseRemoved means that the directory in force no longer lists the node, its key or its
@@ -33,7 +33,7 @@ const (
 	CloseVersion    quic.ApplicationErrorCode = 5 // the hello is of another protocol version
 )
 
-// Codes that end one direction of a stream (QUIC stream errors, SPEC §9.3).
+// Codes that end one direction of a stream (QUIC stream errors, CORE §9.3).
 const (
 	StreamDone     quic.StreamErrorCode = 0 // the reader needs no more data; not an error
 	StreamTooLarge quic.StreamErrorCode = 1 // the message exceeded hotline.MaxFrame bytes

@@ -122,7 +122,7 @@ func (x *sender) peerGeneration() uint64 {
 	return generation
 }
 
-// documentsToOffer returns the documents to offer a peer (SPEC §5.4): the newest convention, our
+// documentsToOffer returns the documents to offer a peer (CORE §5.4): the newest convention, our
 // newest directory, and the newest directory of each third party.
 func (dl *deliverer) documentsToOffer(peer hotline.Party) (list [][]byte) {
 	dl.store.View(func(s *ledger.State) {

@@ -15,7 +15,7 @@ import (
 
 // Promise: an observer witnesses the logs of two parties and refuses a fork. No statement or test
 // between the parties reaches it: its log holds only common entries and witnessed heads. No party
-// can send it a statement (SPEC §5.1, §7.8).
+// can send it a statement (SPEC §5.1, CORE §7.8).
 func TestObserverWitnessesAndHearsNothing(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {

@@ -94,7 +94,7 @@ func (rv *receiver) refuseDelivery(source string, err error) *link.Answer {
 }
 
 // redactInternalErrors hides from a reply what another party must not learn: that our log was
-// rolled back (SPEC §7.5 rule 8), and the details of internal errors. The peer keeps its statement
+// rolled back (CORE §7.5 rule 8), and the details of internal errors. The peer keeps its statement
 // and retries.
 func redactInternalErrors(t *group.Reply) *group.Reply {
 	switch t.Code {
@@ -224,7 +224,7 @@ func (rv *receiver) answerDuplicate(c *ledger.Command) *group.Reply {
 }
 
 // hasSameSequenceNumber reports whether a logged statement and its new delivery have the same
-// sequence number and generation. The store's index finds only the first entry with an id (SPEC
+// sequence number and generation. The store's index finds only the first entry with an id (CORE
 // §6.6 rule 4), and that entry may have another sequence number.
 func (rv *receiver) hasSameSequenceNumber(rec *hotline.Received, c *ledger.Command) bool {
 	type number struct{ generation, sequence uint64 }

@@ -59,7 +59,7 @@ func (r *recoverer) awaitHeads(ctx context.Context, n *Node, wait time.Duration)
 }
 
 // servesWithoutHead reports whether a party takes statements, and still names no head. A node that
-// is only starting answers a second hello with not-leader (SPEC §9.3).
+// is only starting answers a second hello with not-leader (CORE §9.3).
 func (n *Node) servesWithoutHead(ctx context.Context, p hotline.Party) bool {
 	h := n.heads.NewHello(ctx, p)
 	h.Party, h.Node = n.docs.Party, n.cfg.Node

@@ -17,7 +17,7 @@ import (
 )
 
 // A peer that lost its log starts a new generation and has forgotten what it receipted. We deliver
-// again whatever none of its officers acknowledged (SPEC §6.6 rule 10). Delivery is idempotent, so
+// again whatever none of its officers acknowledged (CORE §6.6 rule 10). Delivery is idempotent, so
 // each new leader simply does this once and the ledger need not track it.
 
 const (

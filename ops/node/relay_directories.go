@@ -13,7 +13,7 @@ import (
 )
 
 // A statement is checked against the directory that its sender had then, but only the newest
-// directories spread by themselves (SPEC §5.4). On a line, the addressee asks the sender for an
+// directories spread by themselves (CORE §5.4). On a line, the addressee asks the sender for an
 // earlier one. Without a line it cannot, so the directory takes the envelope's way: the sender
 // offers it to the third party, and that party to the addressee.
 

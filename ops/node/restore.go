@@ -35,7 +35,7 @@ import (
 //
 // The node starts a new group of one, and the other nodes of a larger group join with empty
 // directories. The node signs nothing until its peers have said which head of the log they hold
-// (SPEC §7.5), or until ConfirmWithoutPeers was called. Restore refuses while another node of the
+// (CORE §7.5), or until ConfirmWithoutPeers was called. Restore refuses while another node of the
 // group runs.
 func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*BackupInfo, error) {
 	return restore(cfg, dir, passphrase, log, func(own *hotline.SignedDirectory) error {

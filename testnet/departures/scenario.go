@@ -236,7 +236,7 @@ func statementWithWrongSigner(of, by *network.Officer, l network.Letter) (*hotli
 	if err != nil {
 		return nil, err
 	}
-	// The signature is the last part of an encoded statement (SPEC §3.1).
+	// The signature is the last part of an encoded statement (CORE §3.1).
 	raw := slices.Clone(st.Raw)
 	return hotline.Parse(append(raw[:len(raw)-len(signature)], signature...))
 }

@@ -121,11 +121,29 @@ var ruleCases = map[string][]ruleCase{
 			"^TestTwo$ matches no test"},
 	},
 	"cited sections of the specification exist": {
-		{fixture{"hotline/a.go": "package x // SPEC §9\n"}, ""},
-		{fixture{"hotline/a.go": "package x // SPEC §4.2, SPEC §4.\n", specification: "# Hotline\n## 4 Kinds\n### 4.2. Alert\n"}, ""},
-		{fixture{"hotline/a.go": "package x // SPEC §4.2\n", specification: "## 4. Kinds\n### 4.21 Alert\nsee 4.2 above\n"},
-			"hotline/a.go:1: cites section 4.2"},
+		{citing("a.go", "// SPEC §4.2, §4 and CORE §8; CORE §4.2 rule 1, SPEC §4.2 rules 2 and 3"), ""},
+		{citing("a.go", "// RFC 9162 §2.1, and §9 of another text"), ""},
+		{citing("a.go", "// SPEC §4.21"), "a.go:1: SPEC has no §4.21"},
+		{citing("a.go", "// SPEC §8"), "SPEC has no §8"},
+		{citing("a.go", "// CORE §12"), "CORE has no §12"},
+		{citing("a.go", "// SPEC §4.2 rule 1"), "SPEC has no §4.2 rule 1"},
+		{citing("a.go", "// CORE §4.2 rules 1 and 2"), "CORE has no §4.2 rule 2"},
+		{citing("a.go", "// SPEC\n\t// §4.2 rule 2, §8"), "a.go:2: SPEC has no §8"},
+		{citing("a.go", "// SPEC §4.2\n// rule 1"), "SPEC has no §4.2 rule 1"},
+		{citing("A.md", "See [SPEC §8](hotline/SPEC.md)."), "A.md:1: SPEC has no §8"},
+		{citing(specification, "See §12, CORE §8 and RFC 9162 §2.1."), ""},
+		{citing(specification, "See §8."), "SPEC has no §8"},
 	},
+}
+
+// citing returns a small CORE and SPEC, and adds text to the named file.
+func citing(name, text string) fixture {
+	files := fixture{
+		coreOfSpec:    "## 4. Kinds\n### 4.2 Alert\n1. One.\n## 8. Tender\n",
+		specification: "## 4. Kinds\n### 4.2 Alert\n2. Two.\n3. Three.\n## 12. Desk\n",
+	}
+	files[name] += text
+	return files
 }
 
 // TestEveryRuleCanFail: each rule reports a breach in one small repository and none in a sound one,

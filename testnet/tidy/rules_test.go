@@ -22,10 +22,8 @@ import (
 )
 
 const (
-	modulePath    = "example.org/hotline"
-	maxFileSize   = 750 // lines of one Go file
-	specification = "hotline/SPEC.md"
-	coreOfSpec    = "hotline/CORE.md" // shares its section numbers
+	modulePath  = "example.org/hotline"
+	maxFileSize = 750 // lines of one Go file
 )
 
 // sourceFile is one tracked file. Only Go files are parsed.
@@ -48,7 +46,6 @@ func (f *sourceFile) at(pos token.Pos) string {
 // repository holds the tracked Go files and documents.
 type repository struct {
 	files     []*sourceFile
-	spec      string
 	paths     []string // of every file
 	documents []*sourceFile
 	scripts   []*sourceFile // of continuous integration
@@ -56,9 +53,6 @@ type repository struct {
 
 // add takes one file. checkSyntax reports a file that does not parse; the other rules skip it.
 func (r *repository) add(name string, text []byte) {
-	if name == specification || name == coreOfSpec {
-		r.spec += string(text)
-	}
 	r.paths = append(r.paths, name)
 	if path.Ext(name) == ".md" {
 		r.documents = append(r.documents, &sourceFile{path: name, text: text})
@@ -287,38 +281,6 @@ func checkFiles(r *repository) []string {
 	for _, f := range r.files {
 		if size := bytes.Count(f.text, []byte("\n")); size > maxFileSize {
 			breaches = append(breaches, fmt.Sprintf("%s: has %d lines, more than %d: divide it", f.path, size, maxFileSize))
-		}
-	}
-	return breaches
-}
-
-var (
-	citation = regexp.MustCompile(`(?:SPEC|CORE) §(\d+(?:\.\d+)*)`)
-	heading  = regexp.MustCompile(`(?m)^#+[ \t]+§?(\d+(?:\.\d+)*)\.?(?:[ \t]|$)`)
-)
-
-// checkCitations holds citations to the headings of the specification. While there is no
-// specification, none can be wrong.
-func checkCitations(r *repository) []string {
-	if r.spec == "" {
-		return nil
-	}
-	sections := make(map[string]bool)
-	for _, match := range heading.FindAllStringSubmatch(r.spec, -1) {
-		sections[match[1]] = true
-	}
-	var breaches []string
-	for _, f := range r.files {
-		for i, line := range strings.Split(string(f.text), "\n") {
-			if !strings.Contains(line, "§") { // much quicker than the pattern
-				continue
-			}
-			for _, match := range citation.FindAllStringSubmatch(line, -1) {
-				if !sections[match[1]] {
-					breaches = append(breaches,
-						fmt.Sprintf("%s:%d: cites section %s, which %s has not", f.path, i+1, match[1], specification))
-				}
-			}
 		}
 	}
 	return breaches

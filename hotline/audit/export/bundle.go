@@ -16,7 +16,7 @@ import (
 )
 
 // A bundle file holds the leaves of a pair or case export as a sequence of records. A record is a
-// big-endian uint32 length followed by that many bytes of deterministic CBOR (SPEC §2). The first
+// big-endian uint32 length followed by that many bytes of deterministic CBOR (CORE §2). The first
 // record is the header; then comes one record per leaf, holding the entry or only its hash. Nothing
 // follows the last record (SPEC §7.6).
 const (

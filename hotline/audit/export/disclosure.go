@@ -79,7 +79,7 @@ func Disclose(statement, commitmentSalt, body []byte) *Disclosure {
 func (d *Disclosure) Encode() []byte { return IndentedJSON(d) }
 
 // ParseDisclosure reads the file of a disclosed body and returns the statement and its body. It
-// checks the commitment, not the statement's signatures. The errors have the codes of SPEC §10.1.
+// checks the commitment, not the statement's signatures. The errors have the codes of CORE §10.1.
 func ParseDisclosure(b []byte) (d *Disclosure, st *hotline.Statement, body hotline.Body, err error) {
 	d = &Disclosure{}
 	in := json.NewDecoder(bytes.NewReader(b))

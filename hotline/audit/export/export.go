@@ -61,7 +61,7 @@ func Foreign(err error) error {
 // Kind is the type of an export: a whole log, the entries between two parties, or one case.
 type Kind string
 
-// The kinds of export (SPEC §7.6).
+// The kinds of export (CORE §7.6 and SPEC §7.6).
 const (
 	Full Kind = "full"
 	Pair Kind = "pair"

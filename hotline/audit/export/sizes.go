@@ -15,7 +15,7 @@ import (
 )
 
 // Every file has a limit that follows from its format, and one beyond it is refused unread
-// (SPEC §7.6, §7.12).
+// (CORE §7.6, SPEC §7.6, §7.12).
 
 const (
 	tileWidth    = 256 // leaves of a full tile

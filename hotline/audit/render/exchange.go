@@ -15,7 +15,7 @@ func WriteCrossCheck(r *audit.Report, w io.Writer, options TextOptions) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(b, "\nWhat passed between two parties, held against the logs of both (SPEC §8): found / all\n")
+	fmt.Fprintf(b, "\nWhat passed between two parties, held against the logs of both (CORE §8): found / all\n")
 	if len(r.Exchanges) == 0 {
 		fmt.Fprintln(b, "  nothing: the logs of two parties are needed")
 	}

@@ -12,7 +12,8 @@ import (
 // requests.
 const ClaimsNote = "Outcomes and confirmations are claims of the parties. Nobody has checked them."
 
-// Requests counts what inquiries requested, and what the parties claim came of it (SPEC §6.17).
+// Requests counts what inquiries requested, and what the parties claim came of it (CORE §6.17 and
+// SPEC §6.17).
 type Requests struct {
 	Note   string         `json:"note"`
 	Counts []RequestCount `json:"counts"`

@@ -128,7 +128,7 @@ func (m *Message) withoutRestricted(e *hotline.Excerpt, st *hotline.Statement, r
 }
 
 // maxSealableBodySize returns the size of the largest body that fits in a statement sealed to this
-// many readers (SPEC §3.6).
+// many readers (CORE §3.6).
 func maxSealableBodySize(readerCount int) int {
 	const headerAndSignatures, sealedKey, sizeClass, blindAndPadding = 2048, 1250, 4096, 64
 	return (hotline.MaxStatement-headerAndSignatures-readerCount*sealedKey)/sizeClass*sizeClass - blindAndPadding

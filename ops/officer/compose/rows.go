@@ -21,9 +21,9 @@ import (
 	"example.org/hotline/ops/officer/seq"
 )
 
-// This file decides which observations (rows of observed traffic) a statement holds (SPEC §6.16).
-// Forms offer no default for them, because the right rows depend on the addressee. Compose takes
-// them from the hit or the case, and the officer sees them in the review.
+// This file decides which observations (rows of observed traffic) a statement holds (CORE §6.16 and
+// SPEC §6.16). Forms offer no default for them, because the right rows depend on the addressee.
+// Compose takes them from the hit or the case, and the officer sees them in the review.
 
 // attachObservedTraffic sets the observations of a filled message. A target address may go only to
 // the party that owns it, so a message for several victims is either split or holds no targets.

@@ -29,8 +29,8 @@ import (
 	"example.org/hotline/ops/officer/words"
 )
 
-// A file attached to evidence travels separately, encrypted (SPEC §9.9). The officer's machine
-// encrypts and decrypts it; the group sees only ciphertext.
+// A file attached to evidence travels separately, encrypted (CORE §9.9 and SPEC §9.9). The
+// officer's machine encrypts and decrypts it; the group sees only ciphertext.
 
 // SendFile seals the file of a message and gives it to the group, and puts the key into the body. A
 // message without a file stays as it is.

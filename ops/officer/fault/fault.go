@@ -228,7 +228,7 @@ func Wrong(field, format string, args ...any) error {
 	return &Failure{Effect: Invalid, Field: field, Code: CodeUsage, Text: fmt.Sprintf(format, args...)}
 }
 
-// Codes of failures on the officer's own machine. The other codes are those of SPEC §10.
+// Codes of failures on the officer's own machine. The other codes are those of CORE §10.
 const (
 	CodeUsage                    = "usage"
 	CodeFile        hotline.Code = "file"

@@ -15,7 +15,7 @@ import (
 )
 
 // This file turns answers into the requests of an inquiry, the outcomes of a reply and the
-// confirmation of the party that asked (SPEC §6.17).
+// confirmation of the party that asked (CORE §6.17 and SPEC §6.17).
 
 // OutcomePrefix begins the name of the answer for one request, as in "outcome-stop". Prompts and
 // the browser use these answers; a command line gives them all as "outcome".

@@ -284,7 +284,7 @@ func (s *Profile) Viewpoint() casefile.Viewpoint {
 }
 
 // SendsAutomaticAlerts reports whether our group sends an assessment by itself when no alert is
-// released in time (SPEC §4.8).
+// released in time (CORE §4.8).
 func (s *Profile) SendsAutomaticAlerts() bool {
 	c := s.Convention()
 	return !s.Offline() && c.Terms.Automatic && !c.Reserves(s.Party(), hotline.ReserveAutomaticAlert)

@@ -21,7 +21,7 @@ func ignoreSkip(*desk.InboxItem, error) {}
 // ForEachRecent calls take for each accepted, verified statement of a kind logged since a time,
 // newest first. Once take returns true, statements that the same party signed earlier are skipped.
 // Signing time decides, because an envelope can deliver an old statement late. But an ACTUAL
-// statement counts as newer than any EXERCISE or TEST (SPEC §4.40). It calls skip for each
+// statement counts as newer than any EXERCISE or TEST (CORE §4.40). It calls skip for each
 // statement that was rejected or cannot be read.
 func (s *Log) ForEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),

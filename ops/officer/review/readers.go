@@ -48,7 +48,7 @@ func OwnReaders(s *home.Profile, b *codebook.Book, label, widest hotline.TLP) (s
 	return append(sentences, b.Text("write.readers-own", "tlp", label.String()))
 }
 
-// whenAssessmentLeaves says when the parties to notify get a NOTIFIABLE assessment (SPEC §4.8).
+// whenAssessmentLeaves says when the parties to notify get a NOTIFIABLE assessment (CORE §4.8).
 func (x *adviser) whenAssessmentLeaves() string {
 	s, c, parties := x.signer, x.Around.Case, x.List(hotline.Strings(x.Header.Notify))
 	if !s.SendsAutomaticAlerts() {

@@ -186,7 +186,7 @@ func SignConvention(d *ConventionDraft, key keys.Signer) error {
 	return nil
 }
 
-// protectedHeader is the protected header of SPEC §3.1. Finish builds the document with
+// protectedHeader is the protected header of CORE §3.1. Finish builds the document with
 // hotline.Sign and verifies every signature again, so a difference from package hotline would show.
 type protectedHeader struct {
 	Crit   []int64        `cbor:"2,keyasint"`

@@ -182,7 +182,7 @@ func DraftDirectory(partyFile *Page, now hotline.Time) (*hotline.Directory, erro
 	return d, d.Validate()
 }
 
-// possessionProofs maps each public key to its proof of possession (SPEC §5.3).
+// possessionProofs maps each public key to its proof of possession (CORE §5.3).
 type possessionProofs map[keys.Public][]byte
 
 // addGroupKeysTo loads the group's public keys from keysDir into d. For a party without a log, only
@@ -318,7 +318,7 @@ func (o *PageOfficer) toDirectoryOfficer(now hotline.Time) (officer hotline.Offi
 	return officer, k.Possession, err
 }
 
-// parseRoles returns the named roles in the order of SPEC §5.3.
+// parseRoles returns the named roles in the order of CORE §5.3.
 func parseRoles(officer string, names []string) ([]hotline.Role, error) {
 	var list []hotline.Role
 	for _, name := range names {

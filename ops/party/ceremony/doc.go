@@ -7,9 +7,9 @@
 // hotline command is the front end; test networks call the package directly.
 //
 // Private keys are written encrypted and never overwritten, each with a public key file to hand
-// out. Drafts are TOML for people to read and compare. Signed documents are CBOR (SPEC §5), one per
+// out. Drafts are TOML for people to read and compare. Signed documents are CBOR (CORE §5), one per
 // file.
 //
-// A call that fails changes no file. A violation of the document rules carries a code from SPEC
+// A call that fails changes no file. A violation of the document rules carries a code from CORE
 // §10.
 package ceremony

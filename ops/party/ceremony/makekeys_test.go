@@ -212,7 +212,7 @@ func TestAlteredPublicFileIsNoticed(t *testing.T) {
 }
 
 // Promise: the public file of every key in a directory proves that the party holds the key. A root
-// key proves this under the convention, and a sealing key cannot (SPEC §5.3 rules 3 and 10).
+// key proves this under the convention, and a sealing key cannot (CORE §5.3 rules 3 and 10).
 func TestPublicFilesProvePossession(t *testing.T) {
 	dir := party(t, "XA")
 	for path, purpose := range map[string]string{"root.pub": keys.PurposeRoot, "group/log.pub": keys.PurposeLog,

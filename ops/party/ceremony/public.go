@@ -38,7 +38,7 @@ type PublicKey struct {
 	Address string             // IP:port, if the key belongs to a node
 	Signing keys.Public        // the signing key; zero if the file holds a sealing key
 	Sealing keys.SealingPublic // the sealing key; zero if the file holds a signing key
-	// proof of possession (SPEC §5.3 rule 10); a root key has none, since it signs the convention
+	// proof of possession (CORE §5.3 rule 10); a root key has none, since it signs the convention
 	Possession []byte
 }
 
@@ -74,8 +74,8 @@ func (k *PublicKey) Algorithm() string {
 }
 
 // Encode returns the text of the public key file: TOML with purpose, name, algorithm, fingerprint
-// and key (SPEC §5). A node also has its address. Every key except root and sealing also has
-// possession, its own signature of SPEC §5.3 rule 10. Key and signature are in lower-case
+// and key (CORE §5.6). A node also has its address. Every key except root and sealing also has
+// possession, its own signature of CORE §5.3 rule 10. Key and signature are in lower-case
 // hexadecimal.
 func (k *PublicKey) Encode() ([]byte, error) {
 	f := publicFile{Purpose: k.Purpose, Name: k.Name, Address: k.Address, Algorithm: k.Algorithm(),
@@ -207,7 +207,7 @@ func checkParty(name string) error {
 	return nil
 }
 
-// checkKeyHolderName returns an error unless name is a valid name of an officer or node (SPEC §5.3
+// checkKeyHolderName returns an error unless name is a valid name of an officer or node (CORE §5.3
 // rule 2).
 func checkKeyHolderName(name string) error {
 	party, rest, ok := strings.Cut(name, "-")

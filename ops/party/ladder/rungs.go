@@ -75,7 +75,7 @@ func (s *rungList) checkLadderTimeLimit(t *timeLimitTable, duties []hotline.Duty
 	}
 	d, err := parseDuration(t.Is)
 	if err != nil || d < time.Second || d > 90*24*time.Hour {
-		// SPEC §6.4 allows a time limit from one second to 90 days.
+		// CORE §6.4 allows a time limit from one second to 90 days.
 		s.told = true
 		s.r.Fault(path+".is", "the term is %q: write a length of time, 1s to 2160h", t.Is)
 		return

@@ -7,7 +7,7 @@ import (
 )
 
 // Head is a tree head of a party's log with that party's signature: a checkpoint, or a tender or
-// receipt with its leaf (SPEC §7.5 rule 7).
+// receipt with its leaf (CORE §7.5 rule 7).
 type Head struct {
 	Generation uint64 `json:"generation"`
 	Size       uint64 `json:"size"`

@@ -1,5 +1,5 @@
 /*
- * A model of Hotline's delivery and deadlines, for Spin. Section numbers are those of SPEC.md.
+ * A model of Hotline's delivery and deadlines, for Spin.
  *
  * XA has assessed an attack as notifiable. Its releaser may send the warning or sleep; XA also
  * sends a text. XB's liaison officer may acknowledge the warning or sleep. Meanwhile messages are
@@ -46,16 +46,16 @@ typedef Statement {
 	bit receipted;    /* sender's ledger */
 	byte accepted;    /* receiver's ledger: how often its current log has accepted it */
 	bit queued;       /* sender's leader: to be sent until it is receipted */
-	bit again;        /* sender's leader: to be sent to a new generation (§6.6 rule 10) */
+	bit again;        /* sender's leader: to be sent to a new generation (CORE §6.6 rule 10) */
 	bit proposed;     /* receiver's leader: handed to Raft, and not yet committed */
 	bit onLine;       /* network: a copy is on the direct line */
-	bit atRelay;      /* network: a copy is at a third party (§9.8) */
-	bit inEnvelope;   /* network: a copy is with a courier (§9.7) */
+	bit atRelay;      /* network: a copy is at a third party (SPEC §9.8) */
+	bit inEnvelope;   /* network: a copy is with a courier (SPEC §9.7) */
 	byte receipts;    /* network: bit g is set if a receipt by generation g is on its way back */
 };
 Statement s[4];
 
-/* Duties (§6.3), with the terms of a FLASH in ticks of six minutes. */
+/* Duties (SPEC §6.3), with the terms of a FLASH in ticks of six minutes. */
 #define ALERT       0   /* XA: send the warning within 15 minutes */
 #define DELIVER     1   /* XA: get a receipt within 4 minutes */
 #define AWAIT       2   /* XA: expect the acknowledgement within 10 minutes of the receipt */
@@ -73,8 +73,8 @@ Duty duty[4];
 
 /* The rest of the ledgers. */
 byte lastSequence[2];
-byte watermark[2], above[2];   /* sequences used up at each receiver (§6.6 rule 2); above is a set */
-bit asked;                     /* XA's ledger asks for the automatic alert (§6.8) */
+byte watermark[2], above[2];   /* sequences used up at each receiver (CORE §6.6 rule 2); above is a set */
+bit asked;                     /* XA's ledger asks for the automatic alert (SPEC §6.8) */
 bit acknowledged;              /* XA's ledger has an acknowledgement */
 byte generation = 1;           /* of XB's log */
 byte known = 1;                /* the generation of XB that XA's ledger knows */
@@ -112,7 +112,7 @@ inline closeDuty(d) {
 	duty[d].open = 0; duty[d].left = 0
 }
 
-/* Before every command, all clocks that are due fire (§6.1 rule 1). */
+/* Before every command, all clocks that are due fire (SPEC §6.1 rule 1). */
 inline fire(p, trustClock) {
 	for (i : 0 .. 3) {
 		if
@@ -150,11 +150,11 @@ inline markUsed(p, n) {
 	od
 }
 
-/* The receiver's group commits a statement, and only then answers (§6.6, §8.3). */
+/* The receiver's group commits a statement, and only then answers (CORE §6.6, §8.3). */
 inline receive(m) {
 	fire(to(m), false);
 	if
-	:: m == ACK1 && known == 2 -> skip   /* refused: its generation is closed (§7.5 rule 2) */
+	:: m == ACK1 && known == 2 -> skip   /* refused: its generation is closed (CORE §7.5 rule 2) */
 	:: else ->
 		if
 		:: !isUsed(to(m), s[m].sequence) ->
@@ -246,7 +246,7 @@ inline loseLog() {
 #define arrived(m) (s[m].accepted == 1 || s[m].again && !lineUp)
 
 inline goals() {
-	/* The warning leaves even if no officer wakes (§4.8). */
+	/* The warning leaves even if no officer wakes (CORE §4.8). */
 	assert(s[WARNING].sequence > 0);
 	/* Guarantee 6: any one way is enough to deliver everything. */
 	assert(!inOutbox(WARNING) && !inOutbox(TEXT) && !inOutbox(currentAck));
@@ -307,7 +307,7 @@ active proctype world() {
 	step(isDue(ALERT) || isDue(DELIVER) || isDue(AWAIT), fire(XA, false); printf("tick 0"); report())
 	step(isDue(ACKNOWLEDGE), fire(XB, false); printf("tick 1"); report())
 	step(composing, tenderWarning(); printf("compose"); report())
-	/* A leader whose clock is ahead gets no quorum of readings (§6.1 rule 4). */
+	/* A leader whose clock is ahead gets no quorum of readings (SPEC §6.1 rule 4). */
 	mishap(runs(ALERT) || runs(AWAIT), fire(XA, FAULT == CLOCK_IS_TRUSTED); printf("skew 0"); report())
 
 	/* Messages. */

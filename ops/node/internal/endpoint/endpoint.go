@@ -1,7 +1,7 @@
 // Package endpoint owns a node's sockets and authenticates the QUIC connections on them. Peers,
 // officers and the other nodes of our group share the sockets: ALPN selects the protocol, and the
 // caller's TLS key must be on the roster for that protocol. TLS names, certificate chains and
-// session tickets are ignored (SPEC §9.3). Start with [Open].
+// session tickets are ignored (CORE §9.1). Start with [Open].
 //
 // The [Roster] lists the keys that may connect: those of the nodes of our group, of the nodes of
 // our peers, and of our officers. A [RosterTracker] derives it from the directories and suspensions

@@ -108,7 +108,7 @@ func (t *RosterTracker) HasNode(match func(hotline.Node) bool) bool {
 	return slices.ContainsFunc(r.Peers, func(p link.Peer) bool { return slices.ContainsFunc(p.Nodes, match) })
 }
 
-// partiesClosedByDeparture returns the parties to which we have no line at t (SPEC §5.1 rule 11):
+// partiesClosedByDeparture returns the parties to which we have no line at t (CORE §5.1 rule 11):
 // those that have left, or all of them once we have left.
 func partiesClosedByDeparture(s *ledger.State, t hotline.Time) (parties []hotline.Party) {
 	gone := s.LineClosed(s.Self(), t)

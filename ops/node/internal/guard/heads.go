@@ -26,7 +26,7 @@ import (
 //
 // A head is the size and root hash of a log at some moment. Each tender and receipt that we sign
 // gives a peer a signed head of our log. Whenever two parties connect, each shows the newest head
-// that it holds of the other's log, in a message called hello (SPEC §7.5). If our log does not
+// that it holds of the other's log, in a message called hello (CORE §7.5). If our log does not
 // extend that head, this node lacks entries that our party has signed. [Heads.MaySign] then forbids
 // it to sign or write anything, also after a restart (heads_saved.go).
 //

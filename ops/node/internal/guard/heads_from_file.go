@@ -16,7 +16,7 @@ import (
 )
 
 // TakeHeld takes a party's answer from a file, for a program that names no heads in its hellos
-// (SPEC §9.4). path is a full export of that party's log, or a checkpoint of ours that it has
+// (CORE §9.4). path is a full export of that party's log, or a checkpoint of ours that it has
 // cosigned. As in a hello, only our own signature counts.
 func (g *Heads) TakeHeld(from hotline.Party, path string) error {
 	info, err := os.Stat(path)

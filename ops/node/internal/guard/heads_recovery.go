@@ -68,7 +68,7 @@ func (g *Heads) showTwoHistories(r *recovery.Record, shown []*recovery.Head) boo
 }
 
 // NamesNoHead reports whether a party has said hello, but only with field 9 and without a head. So
-// does a node that is starting, and for good a program that keeps no heads (SPEC §9.4).
+// does a node that is starting, and for good a program that keeps no heads (CORE §9.4).
 func (g *Heads) NamesNoHead(p hotline.Party) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -129,7 +129,7 @@ func (k *Keyring) ServiceKey() keys.Signer {
 }
 
 // TenderKey returns the log key of our directory with this number, because addressees accept a
-// tender only under the directory that its entry names (SPEC §8.2). If that key is gone it returns
+// tender only under the directory that its entry names (CORE §8.2). If that key is gone it returns
 // the current one, so that a desk can still display the tender.
 func (k *Keyring) TenderKey(directory uint64) keys.Signer {
 	var d *hotline.SignedDirectory

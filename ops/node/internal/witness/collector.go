@@ -42,8 +42,8 @@ const (
 )
 
 // Collector signs checkpoints of our log while this node leads, and asks other parties to cosign
-// them (SPEC §7.5, §7.8). It keeps the newest result and the newest anchor. Statements never wait
-// for it.
+// them (CORE §7.5, §7.8, SPEC §7.5). It keeps the newest result and the newest anchor.
+// Statements never wait for it.
 type Collector struct {
 	Store  *store.Store
 	Log    *slog.Logger
@@ -228,7 +228,7 @@ func (co *Collector) markCheckpointMadeNow() {
 	co.made = time.Now()
 }
 
-// assignedWitnesses returns the parties that the convention assigns to cosign our log (SPEC §7.8).
+// assignedWitnesses returns the parties that the convention assigns to cosign our log (CORE §7.8).
 func (co *Collector) assignedWitnesses() []hotline.Party {
 	var list []hotline.Party
 	co.Store.View(func(s *ledger.State) {

@@ -1,4 +1,4 @@
-// Package witness lets parties vouch for each other's logs (SPEC §7.8). A checkpoint is the signed
+// Package witness lets parties vouch for each other's logs (CORE §7.8). A checkpoint is the signed
 // size and root hash of a log. A witness adds its own signature (it cosigns) if the checkpoint
 // extends the last one that it saw. The log's owner then cannot rewrite those entries unnoticed.
 //

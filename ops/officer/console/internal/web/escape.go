@@ -47,7 +47,7 @@ func wrapAddresses(text string) string {
 }
 
 // escapeUnprintable escapes characters that could move, hide or reverse the surrounding text. Bidi
-// isolates stay: they come from the codebook, since a party's text cannot contain them (SPEC §1).
+// isolates stay: they come from the codebook, since a party's text cannot contain them (CORE §1).
 func escapeUnprintable(page string) string {
 	const isolates = "\u2066\u2067\u2068\u2069"
 	page = strings.ReplaceAll(page, "\t", " ")
