@@ -86,7 +86,7 @@ const (
 	// Another party lost its log; our warnings are being delivered again.
 	PeerLostLog Code = "peer-lost-log"
 	// Another party lost its log, and refused a statement that we delivered again. Or [our nodes
-	// have lost a statement](COMMANDS.md#after-our-nodes-lost-a-statement) of this desk.
+	// have lost a statement](OUTAGES.md#after-our-nodes-lost-a-statement) of this desk.
 	SendAgain Code = "send-again"
 	// A node lacks the [group keys](KEYS.md#rotate-the-groups-keys) that the directory lists.
 	// Another node leads instead.

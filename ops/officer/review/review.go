@@ -45,7 +45,7 @@ const (
 	WeAreAttacked Code = "we-are-attacked"
 	// The addresses in an inquiry show an attack from our own state.
 	WeAreOrigin Code = "we-are-origin"
-	// A target may be [the attacker's server](COMMANDS.md#which-end-is-the-attackers), a sinkhole
+	// A target may be [the attacker's server](WARNINGS.md#which-end-is-the-attackers), a sinkhole
 	// or a resolver. It stops only the author of what another state would read.
 	AttackerEnd Code = "attacker-end"
 	// An indicator includes a target's address, so exports will not block that indicator.
@@ -126,7 +126,7 @@ const (
 	// An address is both a source and a target. Or an indicator lies in the warned state's
 	// networks, or is another member's whole network. Check whether exports should block it.
 	BothEnds Code = "both-ends"
-	// Exports will [not block](COMMANDS.md#values-that-are-spared) a value, such as a public
+	// Exports will [not block](EXPORTS.md#values-that-are-spared) a value, such as a public
 	// resolver, or the receiver's own network in a warning.
 	Spared Code = "spared"
 	// A request to stop names a source without its port. A provider may need the port to find the
