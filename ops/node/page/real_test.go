@@ -148,12 +148,29 @@ func write(t *testing.T, name string, b []byte) string {
 // freeAddr returns a free TCP address on loopback, for a program that cannot choose a port.
 func freeAddr(t *testing.T) string {
 	t.Helper()
+	// A child that another test starts now would keep the socket open until its exec, and so pass
+	// for the server that is to get the port.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
 	return l.Addr().String()
+}
+
+// freeUDPAddr is like freeAddr. A port that is free for TCP may be taken for UDP.
+func freeUDPAddr(t *testing.T) string {
+	t.Helper()
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	c, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	return c.LocalAddr().String()
 }
 
 // openOne returns a pager with one channel, made as in a node.

@@ -38,13 +38,8 @@ func startExchange(t *testing.T, transport string) *exchange {
 		t.Fatal(err)
 	}
 	addr := netip.MustParseAddrPort(freeAddr(t))
-	if transport == "udp" { // a port that is free for TCP may be taken for UDP
-		free, err := net.ListenPacket("udp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		addr = netip.MustParseAddrPort(free.LocalAddr().String())
-		_ = free.Close()
+	if transport == "udp" {
+		addr = netip.MustParseAddrPort(freeUDPAddr(t))
 	}
 	x := &exchange{log: write(t, "log", nil), channel: config.Page{Kind: "sip", Server: addr.String(),
 		Transport: transport, From: "4870", User: "hotline", Password: "file:" + write(t, "password", []byte("p ss\n")),

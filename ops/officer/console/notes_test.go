@@ -89,5 +89,6 @@ func TestSearchReadsNotes(t *testing.T) {
 		}
 		return nil
 	})
-	b.Browser.Get("/search?q=minister").Has("No case matches", unread)
+	b.Browser.Get("/search?q=minister").Has("&lt;i&gt;minister suspects", unread) // from the cache
+	b.Browser.Get("/search?q=ambassador").Has("No case matches", unread)
 }
