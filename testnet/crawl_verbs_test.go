@@ -207,7 +207,14 @@ func (c *crawl) checkOutput(s script, line, out, warned string) {
 		c.checkShowsLabel("the output of "+line, out)
 	}
 	discloses := strings.Contains(line, "--disclose ") && !strings.HasPrefix(line, "report") || strings.HasPrefix(line, "file save")
-	if said := out + warned; discloses && !(strings.Contains(said, "TLP:"+s["TLP"]) && strings.Contains(said, "XA")) {
+	said := out + warned
+	if strings.Contains(line, "--out whole") { // other texts of the case may be stricter than the alert
+		if shown := strictestShown(said); shown == 0 || shown > strictestShown("TLP:"+s["TLP"]) {
+			c.Errorf("%s names no label as strict as TLP:%s:\n%s", line, s["TLP"], said)
+		}
+		return
+	}
+	if discloses && !(strings.Contains(said, "TLP:"+s["TLP"]) && strings.Contains(said, "XA")) {
 		c.Errorf("%s does not name XA and TLP:%s", line, s["TLP"])
 	}
 }
