@@ -23,7 +23,7 @@ func TestOldFilesCostNothing(t *testing.T) {
 		var old sealedFile
 		for i := range *manyFiles {
 			if i%10 == 0 {
-				time.Sleep(4 * 365 * day / time.Duration(*manyFiles) * 10)
+				time.Sleep(3 * 365 * day / time.Duration(*manyFiles) * 10) // the keys last five years
 				in = b.askToStop(b.A)
 			}
 			old = b.attach(b.B, in)
