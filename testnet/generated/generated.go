@@ -1,7 +1,8 @@
 // Package generated keeps the tables of documents in step with the code. Start at [Check].
 //
 // A document marks the place of a table with the lines <!-- generated: NAME --> and <!-- end -->.
-// A test of the package that has the facts makes the table, and writes it there if run with -update.
+// A test of the package that has the facts makes the table, and writes it there if run with
+// -update.
 package generated
 
 import (
