@@ -9,17 +9,16 @@ const (
 	// No officer has a valid key for one of these tasks: acknowledge, report, release, set the
 	// ladder. See [Renew keys](KEYS.md#renew-the-officers-keys).
 	NoOfficer Code = "no-officer"
-	// Officers' keys expire within 90 days. See [Renew keys](KEYS.md#renew-the-officers-keys).
+	// Officers' [keys expire](KEYS.md#renew-the-officers-keys) within 90 days.
 	KeysEnd Code = "keys-end"
-	// Officers' keys expired in the last 90 days. See [Renew
-	// keys](KEYS.md#renew-the-officers-keys).
+	// Officers' [keys expired](KEYS.md#renew-the-officers-keys) in the last 90 days.
 	KeysEnded Code = "keys-ended"
-	// An authority has suspended a key. See [A key is lost](KEYS.md#a-key-is-lost-or-stolen).
+	// An authority has [suspended a key](KEYS.md#a-key-is-lost-or-stolen).
 	KeySuspended Code = "key-suspended"
-	// The ladder names an officer who cannot act, or a liaison of the other seat. See
-	// [Rota](ROTA.md) and [Ladder](PAGING.md#ladder).
+	// The [ladder](PAGING.md#ladder) or its [rota](ROTA.md) names an officer who cannot act, or who
+	// belongs to your party's other office (*seat*).
 	LadderStale Code = "ladder-stale"
-	// The rotas end within 14 days, or have ended. See [Rota](ROTA.md).
+	// The [rotas](ROTA.md) end within 14 days, or have ended.
 	RotasEnd Code = "rotas-end"
 	// Another party has no officer with a valid key for acknowledging.
 	PeerNoLiaison Code = "peer-no-liaison"
@@ -27,8 +26,8 @@ const (
 	NoDirectory Code = "no-directory"
 	// The telephone numbers were not [confirmed](#confirm-the-contacts) in time.
 	ContactsOld Code = "contacts-old"
-	// A party joined after you last sent your contacts or networks. If that party must not get your
-	// lists, send them again to all other parties.
+	// A new party lacks your telephone numbers or networks. If it must not get them, send them
+	// again to all other parties, which ends the finding.
 	ListsUnsent Code = "lists-unsent"
 	// The command cannot reach the node. If you also see `disk-full`, make room first.
 	NotRunning Code = "not-running"
@@ -36,8 +35,7 @@ const (
 	// lasts](MACHINES.md#nodes-at-other-sites).
 	NoLeader Code = "no-leader"
 	// A node has not answered for about 20 seconds. If it runs, check its `listen` and the
-	// firewalls. If it is lost and the others have a leader, [replace
-	// it](MACHINES.md#replace-a-machine).
+	// firewalls.
 	NodeSilent Code = "node-silent"
 	// A node is in the directory, but has not [joined the group](MACHINES.md#replace-a-machine).
 	NodeNotVoting Code = "node-not-voting"
@@ -93,14 +91,12 @@ const (
 	WrongKeys Code = "wrong-keys"
 	// A document's file is damaged or refused. Or the node cannot store a document.
 	BadDocument Code = "bad-document"
-	// A node has had no good [backup](RECOVERY.md#back-up) for two days. If you back up in another
-	// way, set `backups = "elsewhere"`.
+	// A node has had no good [backup](RECOVERY.md#back-up) for two days.
 	BackupOld Code = "backup-old"
-	// A sensor's file is missing or unreadable, some of its lines were lost or skipped, or the
-	// queue of hits is full. See [Sensor faults](SENSORS.md#sensor-faults).
+	// A node is missing some or all of a [sensor's reports](SENSORS.md#sensor-faults).
 	SensorDeaf Code = "sensor-deaf"
-	// The node cannot send or receive an envelope or a mail. See
-	// [Gateway](GATEWAY.md#envelopes-through-a-gateway).
+	// The node cannot send or receive statements through its
+	// [gateway](GATEWAY.md#envelopes-through-a-gateway).
 	GatewayFails Code = "gateway-fails"
 	// The node cannot reach its [proxy](NETWORK.md#use-a-proxy). Or the proxy refuses the login, or
 	// cannot connect to another node.
@@ -110,22 +106,23 @@ const (
 	// Another party has shown [two different histories](#another-party-shows-two-histories) of its
 	// log.
 	PeerForked Code = "peer-forked"
-	// 50 or more statements of one party wait for an acknowledgement. See [A party floods
-	// us](#a-party-floods-us).
+	// A party [floods us](#a-party-floods-us): 50 or more of its statements wait for an
+	// acknowledgement.
 	Flood Code = "flood"
 	// A node of an old version reports an alarm without a code.
 	Alarm Code = "alarm"
 	// The list shows only the first 100 findings.
 	More Code = "more"
-	// A node lacks a [retired key](KEYS.md#rotate-the-groups-keys), so it cannot decrypt older
-	// statements. A key that is ordered destroyed counts while a draft or an open duty needs it.
+	// A node lacks a key that your party used before it [changed its
+	// keys](KEYS.md#rotate-the-groups-keys). So the node cannot decrypt or deliver statements from
+	// that time.
 	RetiredKeyMissing Code = "retired-key-missing"
 	// A key is [ordered destroyed](KEYS.md#destroy-a-retired-key), but it is still needed, or the
 	// node cannot remove its file.
 	KeyNotDestroyed Code = "key-not-destroyed"
-	// A party, perhaps ours, must [update its nodes](UPGRADING.md#update-the-nodes) before it can
-	// accept a signed amendment. Or our nodes have lost an amendment that this desk has: import it
-	// again.
+	// The convention was amended, but some nodes are too old for the amendment. Their party,
+	// perhaps ours, must [update them](UPGRADING.md#update-the-nodes). If the finding says that our
+	// nodes have lost the amendment, import it again.
 	AmendmentWaits Code = "amendment-waits"
 	// An officer's desk is too old for the amended convention.
 	DeskOutdated Code = "desk-outdated"
@@ -150,8 +147,8 @@ const (
 	// Some parties' [clocks](#clocks) differ from ours by more than 5 minutes, but others agree
 	// with ours. Nobody is paged.
 	peerClock Code = "peer-clock"
-	// Your party has never sent its telephone numbers or its networks, or has destroyed their key.
-	// Nobody is paged. See [Numbers and networks](INSTALL.md#numbers-and-networks).
+	// Your party has never sent its [telephone numbers or
+	// networks](INSTALL.md#numbers-and-networks), or has destroyed their key. Nobody is paged.
 	noLists Code = "no-lists"
 	// A [channel's certificate](PAGING.md#a-channel-fails) expires within 14 days, or has expired.
 	certificateEnds Code = "certificate-ends"
@@ -184,8 +181,8 @@ const (
 	// Our party has [left the convention](CONVENTION.md#leave). We cannot warn or be warned. Nobody
 	// is paged.
 	partyLeft Code = "left"
-	// The [addresses or keys of all our nodes have changed](MACHINES.md#change-a-nodes-address).
-	// Since then, no desk has connected for one of these tasks: write, release, acknowledge.
+	// The [addresses or keys of all our nodes have changed](MACHINES.md#change-a-nodes-address),
+	// and no operator, no releaser or no liaison has connected since.
 	deskNotSeen Code = "desk-not-seen"
 	// A removed officer's name is in use again, so pages may go to the predecessor. [Set the
 	// address](PAGING.md#change-an-officers-address), even if it is the same.
@@ -193,25 +190,26 @@ const (
 	// A write to a node's [disk](MONITORING.md#a-stalled-disk) takes more than 3 seconds. This can
 	// also cause `cannot-sign`.
 	diskSlow Code = "disk-slow"
-	// New [files](MACHINES.md#files) will replace old ones. The node lacks room for 1 GiB, or for
-	// as much as the last 90 days brought.
+	// A node's disk is filling up. To store new [attached files](MACHINES.md#files), the node will
+	// delete files that are over 90 days old. Enlarge the disk.
 	filesYield Code = "files-yield"
-	// A node has more files than it can list. It keeps the further files, but gives them to no
-	// reader's key. When they are old, it neither copies nor deletes them.
+	// A node's list of [attached files](MACHINES.md#files) is full. It stores further files, but
+	// programs with a reader's key cannot fetch them. After 90 days, it neither deletes them nor
+	// copies them between nodes.
 	filesUnlisted Code = "files-unlisted"
 	// The nodes have different values of [`delete_files_after`](MACHINES.md#files).
 	fileLimitDiffers Code = "file-limit-differs"
 	// Two of your nodes are [too far apart](MACHINES.md#nodes-at-other-sites) for the group's
 	// settings. If another node fails, the group may not keep a leader.
 	nodeFar Code = "node-far"
-	// The nodes will soon refuse internal notes. They take 100,000, but only 4,096 until all [run
-	// 0.14 or later](UPGRADING.md#update-the-nodes).
+	// The nodes will soon have no room for officers' internal notes. They take 100,000, but only
+	// 4,096 until all [run 0.14 or later](UPGRADING.md#update-the-nodes).
 	notesFill Code = "notes-fill"
-	// The nodes refuse internal notes, and now or soon also owners and calls for the duty director.
-	// Officers must telephone instead.
+	// The nodes have no room for more of the officers' internal notes. Calling the director from a
+	// desk may fail too, so officers must telephone instead.
 	notesFull Code = "notes-full"
-	// Another party says that it holds another history of our log, but has shown no proof. Our
-	// nodes go on signing. See [A snapshot was reverted](#a-snapshot-was-reverted).
+	// Another party claims, without proof, to hold another history of our log. See [A snapshot was
+	// reverted](#a-snapshot-was-reverted).
 	LogDisputed Code = "log-disputed"
 )
 
