@@ -36,24 +36,25 @@ const (
 	// The draft cannot be released. The error has the code of the cause, such as `stale` for a
 	// draft that is out of date.
 	NotReleasable Code = "not-releasable"
-	// The addressee gets no target addresses. Another state lists them, perhaps in [another
-	// convention](INSTALL.md#a-second-convention), but is not warned. It stops only if the
-	// addressee has sent its list of networks.
+	// The warning may go to the wrong state: we warn XB, but the attacked addresses belong to XC,
+	// perhaps in [another convention](INSTALL.md#a-second-convention). This stops the command only
+	// if XB has sent its list of networks.
 	Misdirected Code = "misdirected"
 	// The addresses in a warning show an attack on our own state. In a follow-up: an attack from
 	// the warned state.
 	WeAreAttacked Code = "we-are-attacked"
 	// The addresses in an inquiry show an attack from our own state.
 	WeAreOrigin Code = "we-are-origin"
-	// A target may be [the attacker's server](WARNINGS.md#which-end-is-the-attackers), a sinkhole
-	// or a resolver. It stops only the author of what another state would read.
+	// An address that is named as attacked may really be [the attacker's
+	// server](WARNINGS.md#which-end-is-the-attackers), or a harmless one such as a DNS resolver.
+	// This stops only the author, and only if another state would get the statement.
 	AttackerEnd Code = "attacker-end"
 	// An indicator includes a target's address, so exports will not block that indicator.
 	NotBlocked Code = "not-blocked"
 	// The statement names a third state's victim. It needs `--allow-address`.
 	VictimAddress Code = "victim-address"
-	// Another state's RED or AMBER+STRICT value would go to a third state. `--allow-address` passes
-	// it for the addresses that it names.
+	// A value that another state labelled RED or AMBER+STRICT would go to a third state.
+	// `--allow-address` permits single addresses.
 	PassedOn Code = "passed-on"
 	// Hotline left out another state's RED or AMBER+STRICT value.
 	Withheld Code = "withheld"
@@ -64,8 +65,8 @@ const (
 	StricterValue Code = "stricter-value"
 	// The case has a stricter label than the statement.
 	WiderLabel Code = "wider-label"
-	// Our reply is about another state's answer, which has a stricter label. It stops only if the
-	// reply repeats that answer.
+	// Our reply concerns a third state's answer, which has a stricter label. This stops the command
+	// only if the reply repeats that answer.
 	PassedBack Code = "passed-back"
 	// A state to which we forwarded the request has refused it, or has retracted its answer. Or its
 	// answer differs from our reply, or covers fewer sources.
@@ -105,8 +106,8 @@ const (
 	NotPassed Code = "not-passed"
 	// A similar request exists.
 	AskedTwice Code = "asked-twice"
-	// We say that we have stopped the traffic. But a state to which we forwarded the request has
-	// not said so of its part, or we have since disputed that.
+	// We tell the victim that all the traffic is stopped. But we forwarded its request to another
+	// state, whose part of the attack may still go on.
 	FurtherOpen Code = "further-open"
 	// The automatic warning was already sent.
 	Overtaken Code = "overtaken"
@@ -115,7 +116,8 @@ const (
 	EarlierCall Code = "earlier-call"
 	// Our position on a question is not counted: we have no vote, or the question has closed.
 	NoVote Code = "no-vote"
-	// The line to an addressee is down.
+	// Our nodes have no connection to an addressee, so the statement may arrive late. Telephone
+	// that state.
 	LineDown Code = "line-down"
 	// The warning lacks some source addresses, because their targets were left out.
 	SourcesMissing Code = "sources-missing"
@@ -132,32 +134,33 @@ const (
 	// A request to stop names a source without its port. A provider may need the port to find the
 	// subscriber.
 	NoSourcePort Code = "no-source-port"
-	// The message says whether the traffic has ended, but auditors cannot read it.
+	// The message says whether the traffic has ended, but only in its encrypted part, which
+	// auditors cannot read.
 	SealedWord Code = "sealed-word"
 	// The caution says which party gets which targets.
 	Targets Code = "targets"
 	// The input has its own label or status.
 	Marking Code = "marking"
-	// Some rows or words are left out, some parties of `--to all`, or the urgency or label of a
-	// repeated `detect --key`.
+	// Hotline left out part of the input: rows, words, parties of `--to all`, or the urgency or
+	// label of a repeated `detect --key`.
 	LeftOut Code = "left-out"
 	// The caution says how Hotline read the input, or which option it could not use.
 	Input Code = "input"
-	// A new request has sources that are not its addressee's. It stops only if another addressee
-	// lists one. `inquire --by-state` divides them.
+	// A request names attacking addresses outside the asked state. This stops the command only if
+	// another addressee lists one as its own. `inquire --by-state` sends each state its own.
 	OtherSources Code = "other-sources"
 	// A source matches an advance notice, whose id is in `notice`. That proves nothing. Without
 	// `notice`, the caution counts further notices, or says which were not compared.
 	Announced Code = "announced"
-	// In a case of the last 7 days, another party calls the traffic of a source an accident, or
-	// somebody lists the same hash, domain or link. The id is in `related`, and the label of the
-	// quoted values in `tlp`. Without `related`, the caution counts further cases, or says that
-	// none were compared.
+	// A case of the last 7 days may concern the same event: it reports the traffic as an accident,
+	// or names the same hash, domain or link. `related` is the id of that case's statement, and
+	// `tlp` the label of what is quoted. A caution without `related` counts further cases, or says
+	// that the comparison failed.
 	OtherCase Code = "other-case"
 	// The statement is urgent and has words, but needs no acknowledgement, so it pages nobody.
 	WakesNobody Code = "wakes-nobody"
-	// A warning to a further party has neither the title, the words nor the addresses that others
-	// got in its case.
+	// We warn one more party in a case, but without the title, text or addresses that the others
+	// got.
 	NoFacts Code = "no-facts"
 	// The statement gets a stricter label than the default, because one of its values, or an
 	// earlier request about the same flood, has that label. `--tlp` chooses another, if the command
