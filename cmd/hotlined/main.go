@@ -108,7 +108,7 @@ func newRootCmd() *cobra.Command {
 			RunE: func(*cobra.Command, []string) error { return run(path) }},
 		newCheckCmd(&path), newProbeCmd(),
 		&cobra.Command{Use: "found",
-			Short: "say that the group is new; once on each node of a group of several, before its first run",
+			Short: "start a new group of several nodes: run it on each node before that node first starts",
 			Args:  cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
 				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
