@@ -141,6 +141,9 @@ const (
 	// A party cannot verify our statements, because it [holds another version of our
 	// directory](RECOVERY.md#a-party-holds-another-directory).
 	directoryDiffers Code = "directory-differs"
+	// Another party has signed a new directory, and we have it, but that party has not [imported
+	// it](KEYS.md#change-the-directory). Its officers may be unable to read our statements.
+	peerDirectoryUnused Code = "peer-directory-unused"
 	// The [clock](#clocks) of one of our nodes differs from all connected parties' clocks by more
 	// than 5 minutes.
 	clockContradicted Code = "clock-contradicted"
@@ -354,6 +357,8 @@ var usual = map[Code]Finding{
 		Fix: "install the new version of hotline at these desks, and run hotline status twice at each"},
 	directoryDiffers: {Severity: Broken,
 		Fix: "telephone them, and compare hotline documents; see RECOVERY.md, A party holds another directory"},
+	peerDirectoryUnused: {Severity: Degraded,
+		Fix: "telephone them: their technician must import that directory; hotline card PARTY has the numbers"},
 	noLists: {Severity: Degraded}, // the fix depends on the list
 	certificateEnds: {Severity: Soon,
 		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after hotlined reload"},

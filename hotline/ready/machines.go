@@ -465,7 +465,7 @@ func (c *readinessChecker) checkLinesToPeers() {
 
 // faultsOfPeers are the faults that a node reports of another party. Their findings are about that
 // party, or a desk would blame the node.
-var faultsOfPeers = []Code{PeerForked, PeerLostLog, LogDisputed, "directory-differs"}
+var faultsOfPeers = []Code{PeerForked, PeerLostLog, LogDisputed, "directory-differs", peerDirectoryUnused}
 
 // reportNodeFaults reports the faults that the nodes detected themselves. A fault that several
 // share becomes one finding.

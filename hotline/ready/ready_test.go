@@ -595,6 +595,7 @@ func TestFaultOfAPeerIsAboutThatPeer(t *testing.T) {
 		{ready.PeerForked, nil, nil}, // from a node of 0.12
 		{ready.PeerLostLog, []string{"XB"}, []string{"XB"}},
 		{"directory-differs", []string{"XB"}, []string{"XB"}},
+		{"peer-directory-unused", []string{"XB"}, []string{"XB"}},
 		{ready.ProxyFails, []string{"XB"}, []string{"XA-1", "XA-3"}},
 	} {
 		f := sound()

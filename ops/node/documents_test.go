@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -170,5 +171,35 @@ func TestNewDirectoryOvertakesRefusedOffers(t *testing.T) {
 		if first, second := <-offers, <-offers; first != "XA" || second != "XC" {
 			t.Errorf("the directories of %s and %s follow, want ours and then that of XC", first, second)
 		}
+	})
+}
+
+// Promise: if we hold a directory of another party that its nodes have not imported, we learn of it
+// before a warning is sealed to a key that they may lack. The finding ends with their import.
+func TestDirectoryThatItsOwnerDoesNotUseIsFound(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		const code = "peer-directory-unused"
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		w.startAll(a)
+		w.startAll(b)
+		w.ready()
+		page := b.Page(2)
+		page.Nodes, page.Issued = b.page.Nodes, now()
+		signed := b.SignDirectory(page)
+
+		a.publish(t, signed)
+		time.Sleep(link.HelloInterval)
+		if list := findingsOf(a.nodes[0], code); len(list) > 0 {
+			t.Errorf("one hello, which may be from a node that lags, raises %v", list)
+		}
+		time.Sleep(10 * link.HelloInterval)
+		if list := findingsOf(a.nodes[0], code); len(list) != 1 || !slices.Equal(list[0].About, []string{"XB"}) {
+			t.Fatalf("findings %v, want one about XB", list)
+		}
+
+		b.publish(t, signed)
+		until(t, "the end of the finding", func() bool { return len(findingsOf(a.nodes[0], code)) == 0 })
 	})
 }

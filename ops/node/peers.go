@@ -36,6 +36,7 @@ type peerServices struct {
 	relay     relay
 	recorder  relayRecorder
 	bodies    bodyChecker
+	unused    unusedDirectories
 	gateway   *gateway.Gateway // nil if the envelope gateway is disabled
 	files     *filestore.Store
 }

@@ -180,6 +180,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	addAboutParties(ready.LogDisputed, n.peers.deliverer.disputeAlarms())
 	addAboutParties(ready.LogDisputed, n.local.collector.DisputeAlarms())
 	addAboutParties("directory-differs", n.peers.deliverer.directoryDiffersAlarms())
+	addAboutParties("peer-directory-unused", n.peers.unused.alarms())
 	addAboutParties(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms())
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))

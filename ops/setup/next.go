@@ -210,7 +210,8 @@ func (x *exchange) nextSteps(tested []string) ([]Step, error) {
 	var steps []Step
 	if len(m.sendTo) > 0 {
 		// More signatures change the drafter's file, but nobody needs it again for that.
-		steps = x.stepsToSend(file, m.sendTo, x.signed || x.packed && m.stage != stageDraft && x.draft == nil)
+		isNew := x.signed || x.packed && m.stage != stageDraft && x.draft == nil
+		steps = append(x.stepsToImportOurDirectory(), x.stepsToSend(file, m.sendTo, isNew)...)
 	}
 	if v := x.docs.Convention(); v != nil && m.stage == stageDraft {
 		steps = append(steps, Step{Text: "A new party will ask you for the convention's id:", Command: inGroups(v.ID)})
@@ -242,6 +243,23 @@ func (x *exchange) firstSteps(file, goOn string) []Step {
 			"or older unpacks it first. When the drafter calls, read out your root key:", Command: x.roots[x.party].Fingerprint()},
 		{Text: "Wait for the drafter's file. If you are the drafter, wait for the files of all parties, and put them " +
 			"into one folder. Bring the root key, and name that file or folder:", Command: goOn}}
+}
+
+// stepsToImportOurDirectory has our nodes take our newest directory before a mail spreads it. This
+// machine cannot know whether they have it, and a second import does no harm. A directory that was
+// signed under this round's version cannot be imported before that version.
+func (x *exchange) stepsToImportOurDirectory() []Step {
+	d := x.ourDirectory()
+	if d == nil || d.Number == 1 || !d.KeepsLog() {
+		return nil
+	}
+	st, err := hotline.Parse(d.Raw)
+	if err != nil || st.Header.ConventionVersion >= x.currentVersion() {
+		return nil
+	}
+	text := fmt.Sprintf("The file that you will send has your directory %d, and other parties will use its keys. "+
+		"If your nodes do not have that directory yet, first finish the job that signed it, up to its import:", d.Number)
+	return []Step{{Text: text, Command: x.hotline("documents import " + documentName(d.Raw))}}
 }
 
 func (x *exchange) stepsToSend(file string, to []hotline.Party, isNew bool) []Step {

@@ -370,6 +370,21 @@ func TestPartyJoinsAConvention(t *testing.T) {
 	}
 }
 
+// Promise: a mail does not bring other parties a directory of ours before our own nodes have it.
+// They would seal their warnings to keys that our nodes lack.
+func TestOurDirectoryIsImportedBeforeItIsMailed(t *testing.T) {
+	a, _ := setUp(t, false)
+	c := filepath.Join(filepath.Dir(a), "XC")
+	run(t, c, Answers{Party: "XC", Nodes: []string{"192.0.2.9"}}, false)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-L2=liaison", "") })
+
+	next := must(runWithYes(t, a, Answers{From: []string{filepath.Join(c, PublicDir)}, Admit: []string{"XC"}})).Next
+	imports, sends := strings.Index(next, "documents import directory-XA-2.cbor"), strings.Index(next, ".zip")
+	if imports < 0 || sends < imports {
+		t.Errorf("the import does not come before the mail:\n%s", next)
+	}
+}
+
 // Promise: setup asks for an adviser's directory only until it has arrived.
 func TestAdviserWithDirectoryIsNotMissing(t *testing.T) {
 	members := []hotline.Member{{Party: "XA"}, {Party: "XB", Adviser: true}, {Party: "XC", Adviser: true}}
