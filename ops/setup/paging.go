@@ -125,7 +125,8 @@ func (p *paging) addPagingToNodeConfig(node string) error {
 	if _, err := config.Parse(text); err != nil {
 		return fmt.Errorf("%s does not fit into %s: %w", p.pathInFolder(pagingFile), path, err)
 	}
-	p.People.Tell("    %s has the page channels; a node that runs already needs a restart. On its machine, this sends a test:\n"+
+	p.People.Tell("    %s has the page channels; a node that runs already needs hotlined reload. "+
+		"On its machine, this sends a test:\n"+
 		"        hotlined test-page --config %s", node, strict.Shell(path))
 	return replacePrivate(path, text)
 }
