@@ -37,7 +37,7 @@ const sheetHeight = (297 - 22) * 96 / 25.4
 
 // Promise: in a night with a flood from three states, two more attacks, a vote and a notice, the
 // first screen of a laptop shows each state of the flood with its last word and its deadline. Shift
-// and the flood's page have the same lines, and the brief takes about one A4 sheet in every
+// and the flood's page have the same lines, and the brief fits one A4 sheet in every
 // language. With -guide the test renews the pictures of situations.
 func TestNightOnOneScreen(t *testing.T) {
 	b := newBedOf(t, network.Options{Parties: 6, Nodes: 1, Territory: network.SampleTerritory, Sensor: true,
@@ -92,8 +92,8 @@ func TestNightOnOneScreen(t *testing.T) {
 		sheets := eval[float64](p, `document.getElementById('brief').offsetHeight`) / sheetHeight
 		printed := p.printBrief("night-" + string(l))
 		t.Logf("in %s the brief is %.2f sheets long, and prints on %d", l, sheets, printed)
-		if sheets > 1.2 || printed > 2 {
-			t.Errorf("in %s the brief is much longer than one sheet", l)
+		if printed > 1 {
+			t.Errorf("in %s the brief takes a second sheet", l)
 		}
 	}
 	p.sound()
