@@ -14,7 +14,8 @@ type Caution struct {
 	Code     string
 	Officers []string
 	Offices  []string  // of the rungs concerned
-	From     time.Time // when unplanned time first begins, in the zone of its rota
+	From     time.Time // when the time concerned first begins, in the zone of its rota
+	Until    time.Time // when it last ends, if the text says so
 }
 
 type cautionList []Caution
@@ -29,7 +30,7 @@ func (l *cautionList) note(code string, officers []string, offices ...string) {
 	}
 }
 
-// Cautions names the officers of a ladder's coming watches who may fail to answer, and the liaisons
+// Cautions names the officers of a ladder's coming watches who may fail to answer, and the officers
 // whom it lacks.
 func (p *Party) Cautions(l Ladder) []Caution {
 	var list cautionList
@@ -63,6 +64,7 @@ func (p *Party) Cautions(l Ladder) []Caution {
 				From: gap.From.Std().In(zone)})
 		}
 	}
+	list.note("joined", p.Joiners(l))
 	list.note("on-no-rung", p.OnNoRung(l))
 	return list
 }
@@ -82,10 +84,22 @@ func WithoutDesk(report *ready.Report) (names []string) {
 }
 
 // officesWaking returns the offices of the rungs that wake an officer at some time in a period.
-func officesWaking(l *hotline.Ladder, officer string, from, until hotline.Time) (offices []string) {
+func officesWaking(l *hotline.Ladder, officer string, from, until hotline.Time) []string {
+	return officesWhere(l, from, until, func(woken []string) bool { return slices.Contains(woken, officer) })
+}
+
+// officesWithoutStandIn returns the offices of the rungs that wake the absent officer, and not the
+// stand-in, at some time in a period.
+func officesWithoutStandIn(l *hotline.Ladder, absent, by string, from, until hotline.Time) []string {
+	return officesWhere(l, from, until, func(woken []string) bool {
+		return slices.Contains(woken, absent) && !slices.Contains(woken, by)
+	})
+}
+
+func officesWhere(l *hotline.Ladder, from, until hotline.Time, match func(woken []string) bool) (offices []string) {
 	times := timesWithin(append(rota.Handovers(l), l.Until), from, until)
 	for _, rung := range slices.Concat(l.Receiving, l.Owing) {
-		wakes := func(t hotline.Time) bool { return slices.Contains(l.OnCall(rung.Targets, t), officer) }
+		wakes := func(t hotline.Time) bool { return match(l.OnCall(rung.Targets, t)) }
 		if slices.ContainsFunc(times, wakes) && !slices.Contains(offices, rung.Office) {
 			offices = append(offices, rung.Office)
 		}

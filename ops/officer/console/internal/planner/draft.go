@@ -33,6 +33,10 @@ func (p *Party) newDraft(l Ladder, until hotline.Time) *draft {
 	return d
 }
 
+// newRungsDraft returns a draft for a change that plans no watch. The new ladder must last for some
+// time, so it gets an hour even if its rotas have run out.
+func (p *Party) newRungsDraft(l Ladder) *draft { return p.newDraft(l, p.Now+60*rota.Minute) }
+
 // cover replaces one name in each watch of a period, and reports whether any had that name. It
 // also marks the other watches in the period as Covered, so that a later plan cannot change them
 // without asking.
@@ -105,6 +109,7 @@ func (d *draft) finish(a Answers) (Change, error) {
 	for _, r := range d.rotas {
 		d.next.Rotas = append(d.next.Rotas, rota.Pack(r))
 	}
+	d.addJoiners()
 	if err := d.listChannels(a.Channels); err != nil {
 		return Change{}, err
 	}
@@ -116,6 +121,7 @@ func (d *draft) finish(a Answers) (Change, error) {
 		return Change{}, err
 	}
 	d.noteNewcomers()
+	d.noteBackOnCall(differences)
 	return Change{d.next, differences, append(d.party.Cautions(d.next), d.cautionList...)}, nil
 }
 
@@ -157,6 +163,25 @@ func (d *draft) removeLeavers(replacement string) error {
 		return fault.SayWrong("replacement", "rota-replacement", "officers", strings.Join(gone, ", "))
 	}
 	return nil
+}
+
+// addJoiners puts officers on the rungs of their roles. The default ladder does that by itself, but
+// a signed ladder holds only names.
+func (d *draft) addJoiners() {
+	if !rota.FollowsRoles(d.old.Ladder) {
+		return // The next ladder has no channels yet, so only the old one shows that it was a file.
+	}
+	p, l := d.party, d.next
+	for i, names := range rota.Joiners(l.Ladder, p.Directory, l.Seat, p.Now) {
+		var rung *hotline.Rung
+		if i < len(l.Owing) {
+			rung = &l.Owing[i]
+		} else {
+			rung = &l.Receiving[i-len(l.Owing)]
+		}
+		rung.Targets = slices.Concat(rung.Targets, names)
+		d.note("added", names, rung.Office)
+	}
 }
 
 // listChannels gives each officer channels, if the old ladder lists any.
@@ -205,6 +230,29 @@ func (d *draft) noteIdleRungs(old, next []hotline.Rung, t hotline.Time) {
 	for i := 1; i < len(next) && next[i].Permille <= hotline.Deadline; i++ {
 		if rota.AddsNobody(d.next.Ladder, next, i, t) && !rota.AddsNobody(d.old.Ladder, old, i, t) {
 			d.note("adds-nobody", d.next.OnCall(next[i].Targets, t), next[i].Office)
+		}
+	}
+}
+
+// noteBackOnCall notes each officer who gets a watch in the time of an earlier cover, from the
+// first such watch to the last. The ladder does not record who is absent: it may be any of them.
+func (d *draft) noteBackOnCall(differences []rota.Difference) {
+	noted := map[string]int{} // the index of each officer's caution
+	for _, x := range differences {
+		if !x.UndoesCover {
+			continue
+		}
+		zone, _ := rota.LoadZone(x.Zone)
+		for _, name := range rota.Without(x.Officers, x.Replaces...) {
+			if _, ok := noted[name]; !ok {
+				noted[name] = len(d.cautionList)
+				d.cautionList = append(d.cautionList,
+					Caution{Code: "back-on-call", Officers: []string{name}, From: Local(x.From, zone)})
+			}
+			c := &d.cautionList[noted[name]]
+			if until := Local(x.Until, c.From.Location()); until.After(c.Until) {
+				c.Until = until
+			}
 		}
 	}
 }

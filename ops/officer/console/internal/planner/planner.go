@@ -107,9 +107,14 @@ func (p *Party) MayChange(seat hotline.Seats) bool {
 	return slices.Contains(p.Authorities(seat), p.Self)
 }
 
-// OnNoRung returns the liaisons whom a ladder never wakes.
+// OnNoRung returns the liaisons whom a ladder never wakes, and whom no change adds by itself.
 func (p *Party) OnNoRung(l Ladder) []string {
-	return rota.Without(p.Liaisons(l.Seat), rota.Everybody(l.Ladder)...)
+	return rota.Without(p.Liaisons(l.Seat), slices.Concat(rota.Everybody(l.Ladder), p.Joiners(l))...)
+}
+
+// Joiners returns the officers whom the next change of a ladder adds to the rungs of their roles.
+func (p *Party) Joiners(l Ladder) []string {
+	return rota.Names(slices.Concat(rota.Joiners(l.Ladder, p.Directory, l.Seat, p.Now)...))
 }
 
 // Leavers returns the officers of a ladder whom the ledger would now refuse.
@@ -118,6 +123,8 @@ func (p *Party) Leavers(l Ladder) []string {
 }
 
 // Cover gives an absent officer's watches in a period to a stand-in, in each rota of each ladder.
+// Like any change, it adds the [Party.Joiners], so the stand-in is also woken for the duties of
+// their roles.
 func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (list []Change, err error) {
 	from = max(from, p.Now)
 	switch {
@@ -131,6 +138,10 @@ func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (l
 		if p.MayChange(l.Seat) {
 			d := p.newDraft(l, l.Until)
 			found, err := d.cover(absent, by, from, until)
+			if !found && err == nil && p.lacksStandIn(l, absent, by) {
+				d = p.newRungsDraft(l)
+				found = true
+			}
 			if found {
 				c, err = d.finish(a)
 				l = c.Ladder
@@ -142,12 +153,21 @@ func (p *Party) Cover(absent, by string, from, until hotline.Time, a Answers) (l
 		if offices := officesWaking(l.Ladder, absent, from, until); offices != nil {
 			c.Cautions = append(c.Cautions, Caution{Code: "still-woken", Officers: []string{absent}, Offices: offices})
 		}
+		if offices := officesWithoutStandIn(l.Ladder, absent, by, from, until); offices != nil {
+			c.Cautions = append(c.Cautions, Caution{Code: "stand-in-not-woken", Officers: []string{by}, Offices: offices})
+		}
 		list = append(list, c)
 	}
-	if !slices.ContainsFunc(list, func(c Change) bool { return c.Differences != nil }) {
+	if !slices.ContainsFunc(list, func(c Change) bool { return c.Ladder.Ladder != nil }) {
 		return nil, p.nothingToCover(absent, until)
 	}
 	return list, nil
+}
+
+// lacksStandIn reports whether a ladder wakes the absent officer, and does not yet wake the
+// stand-in for all their roles.
+func (p *Party) lacksStandIn(l Ladder, absent, by string) bool {
+	return slices.Contains(rota.Everybody(l.Ladder), absent) && slices.Contains(p.Joiners(l), by)
 }
 
 // nothingToCover says why a cover has found no watch of an officer.
@@ -163,11 +183,10 @@ func (p *Party) nothingToCover(absent string, until hotline.Time) error {
 	return fault.SayWrong("absent", "rota-no-watch", "officer", absent)
 }
 
-// Succeed gives the watches and rungs of the officers who have left to the replacement, and changes
-// no other watch. The ladder must have a rota.
+// Succeed gives the watches and rungs of the officers who have left to the replacement, adds the
+// [Party.Joiners], and changes no other watch. The ladder must have a rota.
 func (p *Party) Succeed(l Ladder, a Answers) ([]Change, error) {
-	// The new ladder must last for some time, so give it an hour even if its rotas have run out.
-	c, err := p.newDraft(l, p.Now+60*rota.Minute).finish(a)
+	c, err := p.newRungsDraft(l).finish(a)
 	return []Change{c}, err
 }
 

@@ -104,5 +104,6 @@ func formatRotaCaution(b *codebook.Book, c planner.Caution) string {
 		offices = append(offices, b.Word("office", office))
 	}
 	return b.Text(codebook.Key("rota."+c.Code), "officers", b.List(c.Officers), "rungs", b.List(offices),
-		"time", formatDay(b, c.From)+c.From.Format(" 15:04"))
+		"time", formatDay(b, c.From)+c.From.Format(" 15:04"),
+		"until", formatDay(b, c.Until)+c.Until.Format(" 15:04"))
 }

@@ -97,8 +97,8 @@ func (r *request) newRotaForm(i *session.Session, way string, answers url.Values
 	switch {
 	case err != nil:
 		return nil, err
-	case !slices.Contains([]string{"cover", "successor", "turns", "table"}, way),
-		way == "successor" && p.Rota.Name == "":
+	case !slices.Contains([]string{"cover", "successor", "update", "turns", "table"}, way),
+		(way == "successor" || way == "update") && p.Rota.Name == "":
 		return nil, fault.Say(hotline.CodeNotFound, "", "no-view")
 	case !p.MayChange(p.Ladder.Seat):
 		return nil, fault.Say(hotline.CodeRole, "", "rota-role")

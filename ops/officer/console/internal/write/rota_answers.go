@@ -17,7 +17,7 @@ import (
 // rotaForm holds the answers to one way of changing a rota.
 type rotaForm struct {
 	*web.RotaPage
-	Way     string // cover, successor, turns or table
+	Way     string // cover, successor, update, turns or table
 	Form    url.Values
 	Failure *fault.Failure
 	NoOrder bool // the rota shows no order in which turns could go on
@@ -59,7 +59,7 @@ func (f *rotaForm) changes() ([]planner.Change, error) {
 	switch f.Way {
 	case "cover":
 		return f.cover(zone, a)
-	case "successor":
+	case "successor", "update":
 		return f.Succeed(f.Ladder, a)
 	case "turns":
 		watches, err = f.turns(zone)
