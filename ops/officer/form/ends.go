@@ -2,6 +2,7 @@ package form
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -180,10 +181,14 @@ func RowsOfHit(h *hotline.Hit) []hotline.TrafficRow {
 	return rows
 }
 
-// OriginsOfHit returns the sources of a hit, without those that its rows name only as victims.
+// OriginsOfHit returns the sources of a hit, without those that its rows name only as victims, and
+// without 0.0.0.0, which stands for an unknown address.
 func OriginsOfHit(h *hotline.Hit) []string {
 	rows := h.Traffic().Rows
 	return slices.DeleteFunc(slices.Clone(h.From), func(addr string) bool {
+		if addr == netip.IPv4Unspecified().String() {
+			return true
+		}
 		return slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool { return row.Target == addr }) &&
 			!slices.ContainsFunc(rows, func(row hotline.TrafficRow) bool { return row.Source == addr })
 	})

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/input/reading/values"
 	"example.org/hotline/ops/officer/compose"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
@@ -58,7 +59,6 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		AddHitDefaults(a, d.Hit)
 		wrong := compose.ValuesTakenBack(s.From.Case)
 		a[schema.Indicator], a[schema.Network] = wrong.Without(a[schema.Indicator]), wrong.Without(a[schema.Network])
-		addClassificationDefaults(a, d.Hit)
 	}
 	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
 		AddInquiryDefaults(a, h, answers.Text(schema.Language))
@@ -176,8 +176,13 @@ func tlpAsFormAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefi
 func AddHitDefaults(a form.Answers, h *hotline.Hit) {
 	a[schema.Indicator] = compose.RuleTexts(h)
 	if h.Source == sensor.SourceInquiry {
-		a[schema.Notify] = []string{h.Sensor} // propose notifying the party that asked
+		// The hit holds only the claims of the party that asked, and an assessment would sign them as
+		// our findings. The notes on its rows stay, because a warning repeats those rows.
+		a[schema.Indicator] = slices.DeleteFunc(a[schema.Indicator], func(text string) bool { return !values.IsRowNote(text) })
+		a[schema.Notify] = []string{h.Sensor}
+		return
 	}
+	addClassificationDefaults(a, h)
 	if h.Nature == hotline.HitAttack {
 		a[schema.Nature] = []string{"attack"}
 	}
