@@ -58,3 +58,8 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	typeCommand(ts, neg, append([]string{args[1]}, typed...))
 }
+
+// rerun HOME ARG... runs a command that an error has shown. It splits each ARG at spaces.
+func rerun(ts *testscript.TestScript, neg bool, args []string) {
+	typeCommand(ts, neg, append(args[:1:1], strings.Fields(strings.Join(args[1:], " "))...))
+}

@@ -114,7 +114,7 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*n
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"capture": capture,
 			"await": await, "next": awaitKind, "decrypt": decryptAll, "halt": halt, "shorten": shorten,
 			"follow": follow, "attack": attack, "proposed": proposedReply, "manual": typeManual, "typed": typedAll,
-			"cautioned": cautioned, "down": awaitDown, "served": appendAccessLog, "lists": listsExactly,
+			"cautioned": cautioned, "down": awaitDown, "served": appendAccessLog, "lists": listsExactly, "rerun": rerun,
 			"drafts": makeDrafts, "sealed": keepsNoTrace, "unread": unread, "filed": awaitFileListed},
 	})
 }

@@ -42,12 +42,12 @@ func WarningFields() (list []form.Field) {
 }
 
 // FieldsAfterDetection returns the names of the answers that go into the assessment or the alert of
-// a warning. It leaves out the addressee, which may be why the warning has stopped.
+// a warning.
 func FieldsAfterDetection() (names []string) {
 	for _, f := range WarningFields() {
 		isOfDetection := slices.ContainsFunc(form.Of(hotline.KindDetection).Fields(), func(x form.Field) bool { return x.Name == f.Name })
-		isRepeated := slices.Contains([]string{schema.Text, schema.Language, schema.TLP}, f.Name)
-		if f.Name != schema.To && (isRepeated || !isOfDetection) {
+		isRepeated := slices.Contains([]string{schema.To, schema.Text, schema.Language, schema.TLP}, f.Name)
+		if isRepeated || !isOfDetection {
 			names = append(names, f.Name)
 		}
 	}

@@ -99,7 +99,7 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 		case sent == nil && needsNewReview(p, given, err):
 		case sent == nil && !yes && offerWarningAgain(ctx, s, p, w.Warning, answers, err):
 		default:
-			err = addWayOn(explainMissingAddressee(s, w.Warning, answers, err), answers, w.Unfit)
+			err = addWayOn(explainMissingAddressee(s, w.Warning, answers, err), answers, w.Unfit, yes)
 			return partialWarningError(w.Warning, sent, err)
 		}
 	}
@@ -107,17 +107,25 @@ func signWarning(ctx context.Context, s *cli.Session, subjectID string, answers 
 
 // addWayOn adds to the failure of a stopped warning the command that goes on with its case. That
 // repeats the answers which the detection does not keep, or the warning would leave without them.
-// Those with unfit content are only named.
-func addWayOn(err error, answers form.Answers, unfit []string) error {
+// Those with unfit content are only named. It passes only the doubts that were passed before.
+func addWayOn(err error, answers form.Answers, unfit []string, yes bool) error {
 	f := *fault.Explain(err)
 	if f.Case == "" {
 		return err
 	}
 	command := []string{"hotline", "warn", f.Case[:len(hotline.ID{}.Short())]}
-	names, way := guide.FieldsAfterDetection(), "to go on with this case"
+	way := "to go on with this case"
+	if yes {
+		command = append(command, "--yes")
+	} else {
+		way += " at a terminal"
+	}
+	names := append(guide.FieldsAfterDetection(), cli.AllowFlag, cli.DespiteFlag)
 	if len(unfit) > 0 {
-		names = slices.DeleteFunc(append(names, schema.To), func(name string) bool { return slices.Contains(unfit, name) })
+		names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(unfit, name) })
 		way += ", correct --" + strings.Join(unfit, " and --") + ", and add that to"
+	} else {
+		way += ", correct or complete this command"
 	}
 	for _, name := range names {
 		for _, value := range answers[name] {
