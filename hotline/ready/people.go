@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/rota"
 )
 
 // officerTask is something that a party must always have officers for.
@@ -201,6 +202,27 @@ func (c *readinessChecker) checkLadders() {
 			(until-c.Now)/day)
 		f.Date = until
 	}
+}
+
+// adviceOnJoiners names the officers whom a rota from the desk does not yet page for their roles.
+// That is no finding, because each of those rungs wakes somebody else.
+func (c *readinessChecker) adviceOnJoiners() []string {
+	if c.Directory == nil || len(c.Ladders) == 0 {
+		return nil
+	}
+	ofParty := c.Ladders[0]
+	byRung := rota.Joiners(ofParty, c.Directory, 0, c.Now)
+	for seat, l := range c.SeatLadders {
+		if l != nil && l != ofParty {
+			byRung = append(byRung, rota.Joiners(l, c.Directory, seat, c.Now)...)
+		}
+	}
+	names := uniqueNames(slices.Concat(byRung...))
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"the ladder does not page " + joinNames(names) + " for all duties of their roles: " +
+		"an authority opens the rota at the desk, and chooses Add new officers"}
 }
 
 // checkSeatLadder reports a seat's ladder that, in some watch, first wakes liaisons of the other

@@ -316,7 +316,7 @@ func Check(f *Facts) Report {
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Desks: c.listDesks(),
 		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceOnLeftOut(), c.adviceToEnableTCP(),
-			c.adviceOnBackups(), c.adviceOnKeys(), c.advice)}
+			c.adviceOnBackups(), c.adviceOnKeys(), c.adviceOnJoiners(), c.advice)}
 	r.NoWayBack = f.Notes.KeepsAll
 	if f.Self != "" && !r.NoWayBack {
 		r.OldestRelease = oldestReleaseCommit

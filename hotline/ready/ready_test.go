@@ -464,6 +464,28 @@ func TestAdviceOnLiaisons(t *testing.T) {
 	}
 }
 
+// Promise: a party learns that a rota from the desk does not page an officer who has joined since.
+func TestAdviceOnOfficersWhoJoinedAfterTheRota(t *testing.T) {
+	rung := func(permille uint64, office, target string) hotline.Rung {
+		return hotline.Rung{Permille: permille, Office: office, Targets: []string{target}}
+	}
+	f := sound()
+	f.Ladders = []*hotline.Ladder{{Number: 1, Rotas: []hotline.Rota{{Name: "watch", People: []string{"XA-L1"}}},
+		Owing: []hotline.Rung{rung(500, "reminder", "XA-O1"), rung(750, "deputy", "XA-R1"),
+			rung(1000, "director", "XA-A1"), rung(1500, "authority", "XA-A1")},
+		Receiving: []hotline.Rung{rung(0, "desk", "watch"), rung(300, "deputy", "XA-L1"), rung(500, "second-site", "XA-L1"),
+			rung(1000, "director", "XA-A1"), rung(2000, "voice", "XA-A1"), rung(3000, "authority", "XA-A1")}}}
+	before := ready.Check(f).Advice
+
+	joined := *f.Directory.OfficerByName("XA-O1")
+	joined.Name = "XA-O2"
+	f.Directory.Officers = append(f.Directory.Officers, joined)
+	after := ready.Check(f).Advice
+	if len(after) != len(before)+1 || !strings.Contains(strings.Join(after, " "), joined.Name) {
+		t.Errorf("the advice does not gain a line on %s: %q", joined.Name, after)
+	}
+}
+
 // Promise: a party learns that a warning depends on a key with which no desk has connected.
 func TestAdviceOnDesksNotOnRecord(t *testing.T) {
 	all := []string{"XA-A1", "XA-O1", "XA-R1", "XA-L1"}

@@ -37,7 +37,7 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 		}
 	}
 	if n := len(h.Signatures); n == 0 {
-		h.Signatures = []string{"inquiry without indicators"}
+		h.Signatures = []string{noIndicators}
 	} else if n > hotline.MaxHitSignatures {
 		h.Signatures = h.Signatures[:hotline.MaxHitSignatures]
 		h.Notes = append(h.Notes,

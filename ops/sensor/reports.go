@@ -93,7 +93,7 @@ func (r *Report) addSkippedNetwork(g *aggregator, network netip.Prefix, reason, 
 
 // reportTitle puts the TLP label before the title, where truncation cannot remove it.
 func reportTitle(tlpLabel, title string) string {
-	title = cmp.Or(collapseWhitespace(title), "report without a title")
+	title = cmp.Or(collapseWhitespace(title), noTitle)
 	return sanitizeForDisplay(strings.TrimSpace(tlpLabel+" "+title), hotline.MaxHitText)
 }
 

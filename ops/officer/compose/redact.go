@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"reflect"
-	"regexp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -23,18 +22,10 @@ const hiddenTarget = "[target]"
 // rulePrefix begins the name of a rule that would otherwise be read as a value.
 const rulePrefix = "sensor rule: "
 
-// placeholderRule matches what package sensor writes if a source names no rule, because a hit must
-// have one. A label may precede it. Logs hold these texts, so none may be removed here.
-var placeholderRule = regexp.MustCompile(`^(TLP:\S+ )?(` +
-	`inquiry without indicators|report without a title|` +
-	`(\((expired on [-0-9]+|port \d+)\) ?)+|` + // the details of a report without a title
-	`undetermined|other|` + // an event of no known type, without details
-	`rule \d+:0)$`) // an alert with neither name nor number
-
 // RuleTexts returns the texts of the sensor rules that matched a hit, with target addresses hidden.
 // A rule may quote a target, which only its own party may see. Placeholders are left out.
 func RuleTexts(h *hotline.Hit) []string {
-	texts := slices.DeleteFunc(slices.Clone(h.Signatures), placeholderRule.MatchString)
+	texts := slices.DeleteFunc(slices.Clone(h.Signatures), sensor.IsPlaceholder)
 	// The target of an infected host is its controller, which is no victim and need not be hidden.
 	if h.Nature != hotline.HitInfected {
 		x := &redactor{hide: history.Targets(h, h.Traffic().Rows)}
