@@ -25,6 +25,7 @@ import (
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/home"
 	"example.org/hotline/ops/officer/seq"
+	"example.org/hotline/ops/sensor"
 )
 
 // Composer makes the messages of one officer at one instant.
@@ -285,14 +286,17 @@ func (s *Composer) RequireSecondOfficer(m *Message) error {
 }
 
 // setDetectionTime sets the time of a detection to the earliest of the hit's
-// first event, the observations and now.
+// first event, the observations and now. An inquiry's rows say when the asker saw the traffic, so
+// only its arrival counts (SPEC §4.24).
 func (s *Composer) setDetectionTime(m *Message) {
 	m.Detected = s.Time()
 	if m.Hit != nil && m.Hit.First > 0 {
 		m.Detected = min(hotline.Time(m.Hit.First), m.Detected) // the sensor's clock may be ahead
 	}
-	for _, row := range hotline.TrafficOf(m.Body).Rows {
-		m.Detected = min(row.First, m.Detected)
+	if m.Hit == nil || m.Hit.Source != sensor.SourceInquiry {
+		for _, row := range hotline.TrafficOf(m.Body).Rows {
+			m.Detected = min(row.First, m.Detected)
+		}
 	}
 	const day = 24 * 3600_000
 	if s.Time()-m.Detected > day {
