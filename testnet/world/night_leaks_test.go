@@ -181,8 +181,12 @@ func (n *night) checkLabel(st *hotline.Statement, known []invariants.Logged) (li
 		need(re.Label(), "an answer gets a wider label", re.ID.Short())
 	}
 	for _, m := range marks {
-		for _, x := range n.sources(m, st, known) {
-			if x.Label() < hotline.TLPAmber {
+		sources := n.sources(m, st, known)
+		for _, x := range sources {
+			// Another party's value keeps its label, whatever we write on our own record of the attack.
+			isOurRecord := x.Header.Kind == hotline.KindDetection || x.Header.Kind == hotline.KindAssessment
+			isCopy := isOurRecord && sources[0].Header.From != st.Header.From
+			if x.Label() < hotline.TLPAmber && !isCopy {
 				need(x.Label(), "a value gets a wider label", fmt.Sprintf("%s in %s", m, x.ID.Short()))
 			}
 			if slices.Contains([]hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement,
