@@ -46,7 +46,8 @@ func (r *Replay) doubtHiddenRungs(index uint64, e *hotline.Entry) error {
 
 	for _, d := range k.Duties {
 		hasLeft := func(at hotline.Time) bool { return s.hasOtherPartyLeft(d, at) }
-		if d.Class.ClimbsLadder() && s.holdsUnderSomeVersion(d.Opened, e.Time, hasLeft) {
+		firstRung := min(d.Opened, d.Deadline) // a late assessment opens a duty whose deadline is past
+		if d.Class.ClimbsLadder() && s.holdsUnderSomeVersion(firstRung, e.Time, hasLeft) {
 			r.incomplete = true
 		}
 	}

@@ -98,6 +98,10 @@ func TestHiddenRungsAccuseNobody(t *testing.T) {
 		"the deadline of a duty that a rung has ended": away +
 			"; 9d09:00 XA amend valid=10d09:00 by=XA,XB,XC; XA learn convention/4",
 		"a statement after the peer has returned": away + "; 4d09:00 XA information in=d1 to=XB",
+		"a duty that opens after its deadline, at which the peer was away": " suite-2; XA detect as=d1" +
+			"; XA amend observers=XB valid=10:00 by=XA,XB,XC; XA learn convention/2" +
+			"; XA amend observers= valid=9d09:00 by=XA,XB,XC; XA learn convention/3" +
+			"; 10d09:00 XA assess d1 XB; XA assess d1 XB",
 		"a rung keeps the case in memory": "; XB detect as=d1; XB assess d1 XA as=a1; XB alert a1 to=XA as=w1" +
 			"; XA receive w1; XA ack w1 as=k1; XB reject k1 cause=9 as=j1; XA receive j1" +
 			"; 70d09:00 XB information in=d1 to=XA as=t1; XA receive t1",
