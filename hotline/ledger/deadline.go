@@ -164,6 +164,9 @@ func (s *State) registerOpenDuty(d *Duty, dutyListKey string) {
 // cancelObsoleteDuty drops an obsolete duty and the group statements still requested for it. It
 // queues the case for expiry again, because no further statement may arrive to do so.
 func (s *State) cancelObsoleteDuty(d *Duty) {
+	if s.part.hidesRota() && d.Class.ClimbsLadder() {
+		s.endedDespiteRungs = true
+	}
 	s.endDutyAndEscalation(d, DutyDropped)
 	if d.Case != nil {
 		s.expiring = append(s.expiring, expiringCase{d.Case.Key(), s.time + settledMemory})

@@ -39,6 +39,7 @@ func (r *Replay) doubtHiddenRungs(index uint64, e *hotline.Entry) error {
 	if !s.part.hidesRota() {
 		return nil
 	}
+	r.incomplete = r.incomplete || s.endedDespiteRungs
 	k := s.caseByID(s.part.Case)
 	if k == nil {
 		return nil

@@ -102,6 +102,9 @@ func TestHiddenRungsAccuseNobody(t *testing.T) {
 			"; XA amend observers=XB valid=10:00 by=XA,XB,XC; XA learn convention/2" +
 			"; XA amend observers= valid=9d09:00 by=XA,XB,XC; XA learn convention/3" +
 			"; 10d09:00 XA assess d1 XB; XA assess d1 XB",
+		"a rung keeps a duty through an amendment that applies at once": "; XA detect prec=flash as=d1; XA assess d1 XB" +
+			"; 09:16 XA amend observers=XB valid=09:16 by=XA,XB,XC; XA learn convention/2" +
+			"; XA amend observers= valid=09:17 by=XA,XB,XC; XA learn convention/3; 09:18 XA compose automatic-alert",
 		"a rung keeps the case in memory": "; XB detect as=d1; XB assess d1 XA as=a1; XB alert a1 to=XA as=w1" +
 			"; XA receive w1; XA ack w1 as=k1; XB reject k1 cause=9 as=j1; XA receive j1" +
 			"; 70d09:00 XB information in=d1 to=XA as=t1; XA receive t1",

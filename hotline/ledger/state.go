@@ -89,6 +89,8 @@ type State struct {
 	caseGone bool          // the replayed entry implies that its case was forgotten
 	atBound  bool          // the replayed entry implies that a limit was reached
 	changes  *[]DutyChange // changes of duties by the replayed entry
+	// Without the rota: an amendment has ended a duty that a hidden rung may have kept open.
+	endedDespiteRungs bool
 	// In a projection: when each convention began to apply. That is later than its ValidFrom if it
 	// was logged late.
 	appliedSince []hotline.Time
