@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/fault"
 	"example.org/hotline/ops/officer/form"
 	"example.org/hotline/ops/officer/history"
 	"example.org/hotline/ops/officer/prose"
@@ -301,8 +302,13 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 	defer c.noteCorrection(len(c.moves))
 	ctx, act := desk.BeginAct(c.Context())
 	defer act.End()
-	m, err := c.operator.Composer().Fill(ctx, form.Of(hotline.KindSupplement), c.anyOf(hotline.KindAlert).ID.String(),
-		form.Answers{"text": {"We erred."}, "wrong": {wrong}, "releaser": {"XA-R1"}})
+	alert := c.anyOf(hotline.KindAlert).ID.String()
+	answers := form.Answers{"text": {"We erred."}, "wrong": {wrong}, "releaser": {"XA-R1"}}
+	m, err := c.operator.Composer().Fill(ctx, form.Of(hotline.KindSupplement), alert, answers)
+	if err != nil && fault.Explain(err).Field == "state" { // a desk repeats no end that is not confirmed
+		answers["state"] = []string{"ended"}
+		m, err = c.operator.Composer().Fill(ctx, form.Of(hotline.KindSupplement), alert, answers)
+	}
 	c.must(err)
 	sent, err := c.operator.Signer().Deliver(ctx, m)
 	c.must(err)
