@@ -156,6 +156,9 @@ var wordOfButton = map[string]string{"continues": "continues", "say-continues": 
 // that.
 func (p *trailPlay) act(act string) {
 	d := parseAct(act)
+	for d.by == "XC" && d.button == "reply" && p.owesEarlierReply() {
+		p.doInRow(act, "?")
+	}
 	p.doInRow(act, map[string]string{"XB": "XB", "XC": "?"}[d.by])
 	said := word{d.by, wordOfButton[d.button]}
 	switch {
@@ -190,6 +193,14 @@ func (p *trailPlay) act(act string) {
 		middle = p.rowAt("XA", "XB")
 	}
 	p.checkEnds(act, said, middle)
+}
+
+// owesEarlierReply reports whether XC was asked again before it had replied. It then owes two
+// replies: "Reply" leads to the one that is due first, and "We stopped it" to the newest.
+func (p *trailPlay) owesEarlierReply() bool {
+	_, controls := buttonsIn(p.rowAt("XC", "?").element)
+	first, newest := controls["reply"], controls["proposed-reply"]
+	return first.Node != nil && newest.Node != nil && !strings.HasPrefix(newest.attr("href"), first.attr("href"))
 }
 
 // newestMessageIn returns the text of the last message in the conversation of a case.
@@ -251,6 +262,13 @@ func TestTrailKeepsTheLaws(t *testing.T) {
 			p.act("XC reply=refused")
 			p.act("XB continues")
 			p.act("XC proposed-reply")
+		})
+	})
+	t.Run("asked again before the first reply", func(t *testing.T) {
+		t.Parallel()
+		playTrail(t, "final", func(p *trailPlay) {
+			p.act("XB continues")
+			p.act("XC reply=refused")
 		})
 	})
 	t.Run("life at risk, and a legal request", func(t *testing.T) {
