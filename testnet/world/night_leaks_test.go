@@ -183,7 +183,7 @@ func (n *night) checkLabel(st *hotline.Statement, known []invariants.Logged) (li
 	for _, m := range marks {
 		sources := n.sources(m, st, known)
 		for _, x := range sources {
-			// Another party's value keeps its label, whatever we write on our own record of the attack.
+			// Another party's value keeps its label, whatever label our own record of it has.
 			isOurRecord := x.Header.Kind == hotline.KindDetection || x.Header.Kind == hotline.KindAssessment
 			isCopy := isOurRecord && sources[0].Header.From != st.Header.From
 			if x.Label() < hotline.TLPAmber && !isCopy {

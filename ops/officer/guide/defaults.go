@@ -176,8 +176,8 @@ func tlpAsFormAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefi
 func AddHitDefaults(a form.Answers, h *hotline.Hit) {
 	a[schema.Indicator] = compose.RuleTexts(h)
 	if h.Source == sensor.SourceInquiry {
-		// The hit holds only the claims of the party that asked, and an assessment would sign them as
-		// our findings. The notes on its rows stay, because a warning repeats those rows.
+		// The hit holds only the claims of the party that asked, and an assessment would sign
+		// them as our findings. The notes on its rows stay, because a warning repeats those rows.
 		a[schema.Indicator] = slices.DeleteFunc(a[schema.Indicator], func(text string) bool { return !values.IsRowNote(text) })
 		a[schema.Notify] = []string{h.Sensor}
 		return
