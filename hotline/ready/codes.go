@@ -144,6 +144,10 @@ const (
 	// Another party has signed a new directory, and we have it, but that party has not [imported
 	// it](KEYS.md#change-the-directory). Its officers may be unable to read our statements.
 	peerDirectoryUnused Code = "peer-directory-unused"
+	// Another party has a new directory of ours, which [we have not
+	// imported](KEYS.md#a-directory-was-sent-but-not-imported). The severity is `broken` if that
+	// directory changes the key with which our nodes decrypt.
+	directoryNotImported Code = "directory-not-imported"
 	// The [clock](#clocks) of one of our nodes differs from all connected parties' clocks by more
 	// than 5 minutes.
 	clockContradicted Code = "clock-contradicted"
@@ -359,6 +363,9 @@ var usual = map[Code]Finding{
 		Fix: "telephone them, and compare hotline documents; see RECOVERY.md, A party holds another directory"},
 	peerDirectoryUnused: {Severity: Degraded,
 		Fix: "telephone them: their technician must import that directory; hotline card PARTY has the numbers"},
+	directoryNotImported: {Severity: Degraded,
+		Fix: "carry that directory from the party's folder to a node, and run sudo hotlined import FILE; " +
+			"if it is wrong or is not there, see KEYS.md, A directory was sent but not imported"},
 	noLists: {Severity: Degraded}, // the fix depends on the list
 	certificateEnds: {Severity: Soon,
 		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after hotlined reload"},

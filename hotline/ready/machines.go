@@ -471,15 +471,16 @@ var faultsOfPeers = []Code{PeerForked, PeerLostLog, LogDisputed, "directory-diff
 // share becomes one finding.
 func (c *readinessChecker) reportNodeFaults() {
 	type fault struct {
-		code Code
-		text string
+		code   Code
+		text   string
+		broken bool // the node has found it worse than usual
 	}
 	var order []fault
 	nodes := map[fault][]string{}
 	parties := map[fault][]string{}
 	for _, n := range c.Nodes {
 		for _, f := range n.Faults {
-			key := fault{f.Code, f.Text}
+			key := fault{f.Code, f.Text, f.Severity == Broken}
 			if nodes[key] == nil {
 				order = append(order, key)
 			}
@@ -494,7 +495,8 @@ func (c *readinessChecker) reportNodeFaults() {
 		if slices.Contains(faultsOfPeers, f.code) {
 			x.About = named
 		}
-		if (f.code == nodeStuck || f.code == diskSlow) && slices.Contains(nodes[f], c.Leader) {
+		stopsLeader := (f.code == nodeStuck || f.code == diskSlow) && slices.Contains(nodes[f], c.Leader)
+		if f.broken || stopsLeader {
 			x.Severity = Broken
 		}
 	}

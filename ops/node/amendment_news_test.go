@@ -96,6 +96,9 @@ func TestReplacedRootKeyPagesItsParty(t *testing.T) {
 		if got := a.nodes[0].Document(t.Context(), "XB", directory); got.Code != hotline.CodeDenied {
 			t.Errorf("a peer hands in our directory: %+v", got)
 		}
+		if hasFinding(a.nodes[0], "directory-not-imported") {
+			t.Error("a finding asks us to import a directory that others may have made")
+		}
 		if finding(a.nodes[0], ready.RootKeyReplaced) == nil || finding(b.nodes[0], ready.RootKeyReplaced) != nil {
 			t.Errorf("XA: %v\nXB: %v", a.nodes[0].Ready(), b.nodes[0].Ready())
 		}

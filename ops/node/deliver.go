@@ -42,6 +42,8 @@ type deliverer struct {
 
 	attempts, refused, lineTests *prometheus.CounterVec
 
+	unused unusedDirectories
+
 	current atomic.Pointer[senders] // nil unless this node leads
 }
 

@@ -108,6 +108,7 @@ func (x *sender) offerDocuments() {
 				break // start again, so that a new document does not wait for the rest of this list
 			}
 		}
+		x.showUnusedDirectory()
 	}
 }
 

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/ready"
 )
 
 func (p *party) publish(t *testing.T, raw []byte) {
@@ -201,5 +203,110 @@ func TestDirectoryThatItsOwnerDoesNotUseIsFound(t *testing.T) {
 
 		b.publish(t, signed)
 		until(t, "the end of the finding", func() bool { return len(findingsOf(a.nodes[0], code)) == 0 })
+	})
+}
+
+// Promise: a party does not read "ready" while others hold a directory of its own that it has not
+// imported. Every node says so, also after a restart. Only an import puts that directory in force.
+func TestPartyLearnsOfTheDirectoryThatItHasNotImported(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		const code = "directory-not-imported"
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		reporting := func() (count int) {
+			for _, n := range b.nodes {
+				if hasFinding(n, code) {
+					count++
+				}
+			}
+			return count
+		}
+		signed := b.next(2, func(*hotline.Officer) {})
+
+		a.publish(t, signed)
+		time.Sleep(link.HelloInterval)
+		until(t, "the finding on every node", func() bool { return reporting() == len(b.nodes) })
+
+		for i := range b.nodes {
+			b.stop(t, i)
+		}
+		b.nodes = nil
+		w.startAll(b)
+		time.Sleep(link.HelloInterval)
+		until(t, "the finding after a restart", func() bool { return reporting() == len(b.nodes) })
+		if _, err := b.nodes[0].Preview(t.Context(), signed); err != nil {
+			t.Fatalf("the directory is no longer one to import: %v", err)
+		}
+
+		b.publish(t, signed)
+		until(t, "the end of the finding", func() bool { return reporting() == 0 })
+		time.Sleep(3 * link.HelloInterval)
+		if reporting() > 0 || hasFinding(a.nodes[0], "peer-directory-unused") {
+			t.Errorf("after the import:\nXA: %v\nXB: %v", a.nodes[0].Ready(), b.nodes[0].Ready())
+		}
+	})
+}
+
+// Promise: only a newer directory that our own root key has signed raises the finding, and a later
+// directory ends it too. No directory of ours enters our log from a peer.
+func TestPeerCannotClaimADirectoryOfOurs(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		const code = "directory-not-imported"
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		unchanged := func(*hotline.Officer) {}
+		skipped, inForce, newer := a.next(2, unchanged), a.next(3, unchanged), a.next(4, unchanged)
+		a.publish(t, inForce)
+		forger := *a.Party
+		forger.Root = hotlinetest.NewParty("XZ", "seed").Root
+		handIn := func(raw []byte) hotline.Code { return a.nodes[0].Document(t.Context(), "XB", raw).Code }
+
+		if got := cmp.Or(handIn(skipped), handIn(inForce)); got != "" {
+			t.Errorf("a directory that is not newer is answered with %q", got)
+		}
+		if handIn(forger.SignDirectory(forger.Page(9))) == "" {
+			t.Error("a forged directory is accepted")
+		}
+		if hasFinding(a.nodes[0], code) {
+			t.Fatalf("a finding without proof: %v", a.nodes[0].Ready())
+		}
+
+		if got := handIn(newer); got != hotline.CodeDenied || !hasFinding(a.nodes[0], code) {
+			t.Errorf("a newer directory is answered with %q: %v", got, a.nodes[0].Ready())
+		}
+		a.publish(t, a.next(5, unchanged))
+		until(t, "the end of the finding", func() bool { return !hasFinding(a.nodes[0], code) })
+	})
+}
+
+// Promise: a party counts as unable to be warned while others seal to a key that it has not put in
+// force. A directory that keeps the key is a lesser fault.
+func TestUnimportedKeysBreakReadiness(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		severityAfter := func(directory []byte) ready.Severity {
+			a.nodes[0].Document(t.Context(), "XB", directory)
+			list := findingsOf(a.nodes[0], "directory-not-imported")
+			if len(list) != 1 {
+				t.Fatalf("findings %v, want one", list)
+			}
+			return list[0].Severity
+		}
+
+		if got := severityAfter(a.next(2, func(*hotline.Officer) {})); got != ready.Degraded {
+			t.Errorf("with the same keys: %s", got)
+		}
+		rotated, _ := a.nextKeys(t)
+		rotated.Number = 3
+		if got := severityAfter(a.SignDirectory(rotated)); got != ready.Broken {
+			t.Errorf("with new keys: %s", got)
+		}
 	})
 }

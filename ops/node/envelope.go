@@ -244,7 +244,7 @@ func (ev *envelopes) importDocuments(ctx context.Context, from hotline.Party, li
 			if err != nil {
 				continue
 			}
-			err = commitDocumentOfPeer(ctx, ev.store, ev.group, raw).Err()
+			err = ev.receiver.commitDocument(ctx, from, raw).Err()
 		}
 		if err != nil && hotline.CodeOf(err) != hotline.CodeOldNumber {
 			ev.log.Warn("a document in an envelope is refused", "from", from, "why", err)

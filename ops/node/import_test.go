@@ -53,11 +53,13 @@ func TestDirectoryCannotLockThePartyOut(t *testing.T) {
 		for way, code := range map[string]hotline.Code{
 			"desk":   hotline.CodeOf(byDesk),
 			"import": hotline.CodeOf(a.nodes[0].Import(t.Context(), tomorrow, false)),
-			"peer":   a.nodes[0].Document(t.Context(), "XB", tomorrow).Code,
 		} {
 			if code != hotline.CodeDocument {
 				t.Errorf("by way of %s: %q", way, code)
 			}
+		}
+		if code := a.nodes[0].Document(t.Context(), "XB", tomorrow).Code; code != hotline.CodeDenied {
+			t.Errorf("by way of a peer: %q", code)
 		}
 		if err := w.parties["XB"].nodes[0].Import(t.Context(), tomorrow, false); err != nil {
 			t.Errorf("another party judges our staffing: %v", err)
@@ -148,7 +150,7 @@ func TestRemovedKeyReturnsOnlyOnPurpose(t *testing.T) {
 				t.Errorf("by way of %s: %s", way, text)
 			}
 		}
-		if code := a.nodes[0].Document(t.Context(), "XB", stale).Code; code != hotline.CodeDocument {
+		if code := a.nodes[0].Document(t.Context(), "XB", stale).Code; code != hotline.CodeDenied {
 			t.Errorf("by way of a peer: %q", code)
 		}
 		if err := os.WriteFile(filepath.Join(w.docs, "directory-XA-3.cbor"), stale, 0o600); err != nil {

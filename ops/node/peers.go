@@ -36,7 +36,6 @@ type peerServices struct {
 	relay     relay
 	recorder  relayRecorder
 	bodies    bodyChecker
-	unused    unusedDirectories
 	gateway   *gateway.Gateway // nil if the envelope gateway is disabled
 	files     *filestore.Store
 }
@@ -71,7 +70,7 @@ func (n *Node) wirePeers() {
 	p := &n.peers
 	party, m := n.docs.Party, n.metrics
 	p.prover = prover{store: n.store, maySign: n.awaitMaySign, keys: n.keys, fatal: n.fatal}
-	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
+	p.receiver = receiver{party: party, store: n.store, docs: n.docs, prover: &p.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group, maySign: n.heads.MaySign,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	p.carrier = membership.Carrier{Group: n.group, Line: p.line, Roster: n.roster, Log: n.log, MaySign: n.heads.MaySign,

@@ -21,6 +21,7 @@ import (
 type receiver struct {
 	party   hotline.Party
 	store   *store.Store
+	docs    *keyring.Documents
 	prover  *prover
 	log     *slog.Logger
 	now     func() hotline.Time
@@ -31,6 +32,7 @@ type receiver struct {
 	warnings warningLimiter
 
 	documentRate peerLimiter
+	unimported   unimportedDirectory
 }
 
 // handleDelivery passes a peer's statement to the leader and returns the answer for the peer.
@@ -255,7 +257,7 @@ func (rv *receiver) holdsDocument(raw []byte) (held bool) {
 }
 
 // acceptDocument commits a document from a peer. Documents need no sequence or receipt, and may
-// belong to any party, because only the root key's signature counts.
+// belong to a third party, because only the root key's signature counts.
 func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw []byte) *link.Answer {
 	if !rv.documentRate.allow(from) {
 		// Count the refusal but don't log it: a flood must not fill the daemon's log.
@@ -266,7 +268,7 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 	if rv.holdsDocument(raw) {
 		return &link.Answer{Time: rv.now()}
 	}
-	t := commitDocumentOfPeer(ctx, rv.store, rv.group, raw)
+	t := rv.commitDocument(ctx, from, raw)
 	if t.Code == hotline.CodeOldNumber {
 		return &link.Answer{Time: rv.now()} // the document is known, so the peer need not resend it
 	}
@@ -277,11 +279,11 @@ func (rv *receiver) acceptDocument(ctx context.Context, from hotline.Party, raw 
 	return rv.convertReplyForPeer(from, t)
 }
 
-// commitDocumentOfPeer commits a document that another party has handed in, by line or envelope.
-func commitDocumentOfPeer(ctx context.Context, log *store.Store, g *group.Group, raw []byte) *group.Reply {
-	var err error
-	if log.View(func(s *ledger.State) { err = keyring.CheckFromPeer(s, raw) }); err != nil {
-		return group.Refusal(err)
+// commitDocument commits a document that another party has handed in, by line or envelope.
+func (rv *receiver) commitDocument(ctx context.Context, from hotline.Party, raw []byte) *group.Reply {
+	st, err := hotline.Parse(raw)
+	if err == nil && st.Header.Kind == hotline.KindDirectory && st.Header.From == rv.party {
+		return group.Refusal(rv.refuseOwnDirectory(ctx, from, st))
 	}
-	return g.Commit(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
+	return rv.group.Commit(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 }

@@ -129,7 +129,7 @@ func (n *Node) Hello(from hotline.Party, _ string, h *link.Hello) *link.Answer {
 	a := n.heads.AnswerHello(from, h)
 	if a.Code == "" {
 		n.hold.NoteHello(from, h)
-		n.peers.unused.noteHello(n.store, from, h.Directory)
+		n.peers.deliverer.noteHello(from, h)
 	}
 	return a
 }
