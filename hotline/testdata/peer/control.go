@@ -71,14 +71,28 @@ func tell(command, argument string) error {
 	}
 	var r result
 	err = json.NewDecoder(conn).Decode(&r)
-	if command == "stop" && err == io.EOF { // The socket closes when the process ends.
-		return nil
+	if command == "stop" && err == io.EOF { // The socket closes as the process ends.
+		return awaitUnlocked()
 	}
 	if r.Error != "" {
 		return errors.New(r.Error)
 	}
 	fmt.Print(r.Output)
 	return err
+}
+
+// awaitUnlocked waits for the node's lock. The kernel frees the files of an ending process one by
+// one, so the lock can outlast the socket. Linux frees it after the port, which was opened later.
+func awaitUnlocked() error {
+	for end := time.Now().Add(commandWait); ; time.Sleep(10 * time.Millisecond) {
+		err := whileStopped(func() error { return nil })
+		if !errors.Is(err, syscall.EWOULDBLOCK) {
+			return err
+		}
+		if time.Now().After(end) {
+			return fmt.Errorf("%s is still locked: %w", stateFolder, syscall.EWOULDBLOCK)
+		}
+	}
 }
 
 func runNode(me *identity, folder string) error {
